@@ -140,7 +140,7 @@ test('a rule that is checked after doOp shows its last change, and not a counter
   const { out } = await run('run kvraft/basic --impl mutates.ts --seed 1', { cwd });
 
   expect(out).toContain('modified the request');
-  expect(out).toMatch(/in \w+, on s\d at [\d.]+ s: the failure was detected after this change/);
+  expect(out).toMatch(/in \w+, on s\d at [\d.]+ s: changed \w+/);
   expect(/^ +> .*/m.exec(out)?.[0]).toContain('+= "!"');
 });
 
@@ -237,14 +237,14 @@ test.each([
     're-election --seed 2',
     /(?<=this\.votedFor = undefined;\s+)this\.role = 'follower';/,
     '',
-    /in adoptTerm, .*detected after[^]*> +\d+ \| +this\.currentTerm = term/,
+    /in adoptTerm, .*changed currentTerm[^]*> +\d+ \| +this\.currentTerm = term/,
   ],
   [
     'a value at a restart',
     'persist-1',
     'this.votedFor = votedFor;',
     'this.votedFor = undefined;',
-    /the value at the restart[^]*> +\d+ \| +this\.votedFor = undefined/,
+    /set votedFor at the restart[^]*> +\d+ \| +this\.votedFor = undefined/,
   ],
 ])('an excerpt shows %s', async (name, scenario, find, replacement, expected) => {
   const impl = raftWith(`${name.replaceAll(' ', '-')}.ts`, find, replacement);
@@ -291,7 +291,7 @@ export default defineScenario({ name: 'vote', description: 'a wrong reply', setu
   const { out } = await run('run vote.ts --seed 1', { cwd });
   const [, question = ''] = /faultlab (replay \S+ --event \d+)/.exec(out) ?? [];
 
-  expect(out).toMatch(/vote\.ts:4 in decide, on office .*: produces the reply/);
+  expect(out).toMatch(/vote\.ts:4 in decide, on office .*: produced the reply/);
   expect((await run(question, { cwd })).out).toMatch(/decided it:[^]*age >= 8/);
 });
 
@@ -396,13 +396,13 @@ test.each([
     'any-stall',
     "if (num > config.num) return { err: 'ErrMaybe' }",
     "if (num > config.num) return { err: 'OK' }",
-    /in changeConfigTo, .*produces the result/,
+    /in changeConfigTo, .*produced the result/,
   ],
   [
     'join-basic',
     'entries: [...own.entries] }',
     "num: own.status === 'absent' ? 0 : own.num, $&",
-    /in snapshot, .*returns the state that is\s+restored/,
+    /in snapshot, .*returned the state that was\s+restored/,
   ],
 ])('a failure of shardkv/%s shows its statement', async (name, find, replacement, expected) => {
   const out = await reportWith('shardkv-async.ts', `shardkv/${name}`, find, replacement);
@@ -418,7 +418,7 @@ test("a lock's report shows its return statement, and then its clerk's result", 
     "if ((await this.clerk.put(this.key, this.ticket, version)) !== 'ErrVersion') return;",
   );
 
-  expect(out).toMatch(/in acquire, .*produces the result[^]*clerk\.put .* returns ErrMaybe/);
+  expect(out).toMatch(/in acquire, .*produced the result[^]*clerk\.put .* returns ErrMaybe/);
 });
 
 test("a protocol in the scenario's own file is explained even if it imports a helper", async () => {
@@ -458,7 +458,7 @@ test.for([
     'erased',
     'state.vote = 0;',
     'check({ event: [voted, t.world.events] });',
-    /:12 in act.* replaces the vote/,
+    /:12 in act.* replaced the vote/,
   ],
   ['unsaved', '', '', /:9 in act.* the last change of vote before the crash/],
 ] as const)(

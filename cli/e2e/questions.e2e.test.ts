@@ -158,7 +158,7 @@ test('a line has the number with which --event shows its code and its sender', a
   const { out } = await faultlab(`replay desk.ts --event ${event}`);
 
   expect(out).toMatch(/desk\.ts:8 .*false -> true[^]*client sent book to desk in event \d+\./);
-  expect(out).toMatch(/builds the message[^]*> +21 \| +const args = [^]*row = 11/);
+  expect(out).toMatch(/built the message[^]*> +21 \| +const args = [^]*row = 11/);
 });
 
 test('--node --until ends with the state of that node, and has no report', async () => {

@@ -83,6 +83,6 @@ function describe(trace: Iterable<TraceRecord>, holder: Claim, put: TraceRecord)
       `${holder.client} had acquired lock "${holder.name}", before ${holder.client} released it.`,
     pointers: [called, returned]
       .filter((one) => one !== undefined)
-      .map(({ event }) => ({ event, role: 'call', code: /\.put\(/i, remark: 'calls that put' })),
+      .map(({ event }) => ({ event, role: 'call', code: /\.put\(/i, remark: 'called that put' })),
   };
 }

@@ -183,7 +183,7 @@ describePages('the page of the labs', (pages) => {
     await replaceCode(
       callerThat("for (;;) { env.send('server', 'request', { args }); env.sleep(1); }"),
     );
-    await expectResult('the last statement before the error');
+    await expectResult('before the error');
 
     await replaceCode(callerThat('for (;;) await env.sleep(5000);'));
     await expectResult('call was called at 0.000 s and has not returned: 0h-at-least-once.ts:2');

@@ -44,7 +44,7 @@ function gallery(plan: string, cause: string): GoldenRun {
 export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
   'lab1-early-exit': {
     ...planted('ends the job early', 'The coordinator is done once all reduce tasks have started.'),
-    shows: /last statement before the check.*kind === 'exit'.*state !== 'idle'/,
+    shows: /ran last before the exit.*kind === 'exit'.*state !== 'idle'/,
   },
   'lab2-never-maybe': {
     ...planted(

@@ -26,7 +26,7 @@ export function lastSaveOf(
   // A later save may be missing from the part of a recording that was thinned out.
   if (step === undefined || step.event.record.event <= droppedUntil) return undefined;
   const what = step === saves.at(-1) ? 'save' : `save of ${names[0]}`;
-  return { step, remark: `the last ${what} before the crash` };
+  return { step, remark: `made the last ${what} before the crash` };
 }
 
 function diskWritesAt({ event }: GraphStep): TraceRecord[] {

@@ -49,9 +49,9 @@ export function lostWrite(
   const { name, value } = writeOf(setting)!;
   const next = changes.slice(changes.indexOf(setting) + 1).find((s) => writeOf(s)!.name === name);
   if (next !== undefined && writeOf(next)!.old === value)
-    return { step: next, remark: `replaces the ${names[0]} that the check names` };
+    return { step: next, remark: `replaced the ${names[0]} that the check names` };
   if (graph.startOf(setting.event) === graph.startOf(found)) return undefined;
-  return { step: setting, remark: `the last change of ${names[0]} before the crash` };
+  return { step: setting, remark: `made the last change of ${names[0]} before the crash` };
 }
 
 /** Returns true for a write to a field or to a part of it, such as `log.entries[3]` for `log`. */

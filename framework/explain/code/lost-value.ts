@@ -64,7 +64,7 @@ export function lostValue(
   const named = [node].flat().filter((one) => graph.servers.has(String(one)));
   const servers: ReadonlySet<unknown> = named.length > 0 ? new Set(named) : graph.servers;
   const last = trail.find(({ step }) => servers.has(step.event.node) && step.writes.some(replaces));
-  return last && { steps: [{ step: last.step, remark: 'replaces the value' }] };
+  return last && { steps: [{ step: last.step, remark: 'replaced the value' }] };
 }
 
 /**
@@ -104,5 +104,5 @@ function missedBy(
   const when = isRestarted ? `After the restart at ${timeOf(start)}` : `At ${timeOf(reader.event)}`;
   const change = `${reader.event.node} set ${written} at ${timeOf(last.step.event)}.`;
   const finding = `${change} ${when}, ${name} ${state}.`;
-  return { finding, steps: [{ step: source, remark: 'that value comes from here' }] };
+  return { finding, steps: [{ step: source, remark: 'produced that value' }] };
 }

@@ -96,6 +96,11 @@ export class StepReader {
     }
   }
 
+  /** The ID of the last step that was read, if it has started to wait. */
+  get waitStep(): number | undefined {
+    return this.frame?.waitStep;
+  }
+
   /** Returns the steps that produced the outputs since the last call, by the outputs' numbers. */
   takeOutputs(): ReadonlyMap<number, Readonly<Output>> {
     const outputs = new Map(this.outputs);

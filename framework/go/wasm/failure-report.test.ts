@@ -39,7 +39,7 @@ test.skipIf(!hasGo || solutions === undefined)(
     const target = await open(module, 'raft/snapshot-shapes');
 
     expect(await explained(target)).toMatch(
-      /detected after this change[^>]*(-> [^>]*)*> +\d+ \| +rf\.records = /,
+      /: changed \w+[^>]*(-> [^>]*)*> +\d+ \| +rf\.records = /,
     );
   },
 );

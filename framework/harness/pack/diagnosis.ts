@@ -1,4 +1,5 @@
 /** A pack's explanation of a failure, derived only from its trace. */
+import type { CitedMessage } from '../record/recording.ts';
 
 /** A protocol's own account of where a run went wrong. */
 export interface Diagnosis {
@@ -6,27 +7,30 @@ export interface Diagnosis {
   readonly finding: string;
   /** Events that matter, although no single step of them is known to. */
   readonly related?: readonly number[] | undefined;
-  /** The steps that the finding is about. The first one that was recorded is shown. */
+  /** The steps that the finding is about. The first recorded one of each node is shown. */
   readonly pointers?: readonly Pointer[] | undefined;
+  /** The messages that the finding is about. The statement that built each is shown. */
+  readonly messages?: readonly CitedMessage[] | undefined;
 }
 
 /**
- * Identifies a step by its role in an event:
+ * Identifies a step by what the recording shows it to have done in an event:
  * - `write`: the node's last write, up to that event, of a name that matches `field`.
- * - `reaction`: what a function did after it had tested such a name.
- * - `decision`: the last condition of the function with which the event started.
- * - `wait`: the wait with which the code continues after it has sent an RPC.
+ * - `assignment`: the first assignment to such a name in the event itself.
+ * - `reaction`: the assignment with which a call continued after it had tested such a name, or else
+ *   that test.
  * - `call`: the last statement of the event whose text matches `code`.
- * - `caller`: the call of the function in which the event ended.
+ *
+ * The roles `decision`, `wait` and `caller` mark no step, because they could only guess one.
  */
 export type Pointer = {
   readonly event: number;
   /** If set, the event is this node's last one with recorded code, up to `event`. */
   readonly node?: string | undefined;
-  /** A fact for the heading of the step's excerpt. */
+  /** What a `call` did, or when another step ran, such as `after the rejection`. */
   readonly remark?: string | undefined;
 } & (
-  | { readonly role: 'write' | 'reaction'; readonly field: RegExp }
+  | { readonly role: 'write' | 'assignment' | 'reaction'; readonly field: RegExp }
   | { readonly role: 'call'; readonly code: RegExp }
   | { readonly role: 'decision' | 'wait' | 'caller' }
 );

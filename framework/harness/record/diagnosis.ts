@@ -1,23 +1,39 @@
 /** Turns a protocol's diagnosis, which knows only the trace, into starting points in the code. */
-import type { Dependencies, Recording, CodeSite, Start } from './recording.ts';
+import type { TraceRecord } from '../../../sim/index.ts';
+import { groupBy } from '../group-by.ts';
+import {
+  writeText,
+  type CitedMessage,
+  type CodeSite,
+  type Dependencies,
+  type Recording,
+  type Start,
+} from './recording.ts';
 import type { Diagnosis, Pointer } from '../pack/diagnosis.ts';
 
 type LocatedStep = Dependencies & { readonly site: CodeSite };
 
-/** A step is looked for at most this many of a node's events away. */
+/** A write is looked for in at most this many of a node's earlier events. */
 const EVENTS_MAX = 10;
+
+/** @param name the words for the message in a heading, such as `the rejection` */
+export function citedMessage({ event, to, label, n }: TraceRecord, name: string): CitedMessage {
+  return { event, to, label, n, name };
+}
 
 /** Returns the recording with a diagnosis added to its findings. */
 export function withDiagnosis(recording: Recording, diagnosis: Diagnosis | undefined): Recording {
   if (diagnosis === undefined) return recording;
   const { findings = [], starts = [], related = [] } = recording;
-  const { finding, pointers = [] } = diagnosis;
+  const { finding, pointers = [], messages = [] } = diagnosis;
   const pointed = pointers.flatMap((pointer) => startAt(recording, pointer) ?? []);
+  const ofNodes = [...groupBy(pointed, ({ node }) => node).values()].map(([first]) => first!);
+  const events = [...messages, ...pointers].map(({ event }) => event);
   return {
     ...recording,
     findings: [...findings, finding],
-    related: [...related, ...(diagnosis.related ?? []), ...pointers.map(({ event }) => event)],
-    starts: starts.length > 0 ? starts : pointed.slice(0, 1),
+    related: [...related, ...(diagnosis.related ?? []), ...events],
+    ...(starts.length === 0 && { starts: ofNodes, messages }),
   };
 }
 
@@ -29,14 +45,20 @@ export function diagnosisOfPart(
   whole: Diagnosis | undefined,
   part: Diagnosis | undefined,
 ): Diagnosis | undefined {
-  const pointers = part?.pointers?.filter(({ role }) =>
-    whole?.pointers?.some((one) => one.role === role),
+  const pointers = part?.pointers?.filter(({ role, remark }) =>
+    whole?.pointers?.some((one) => one.role === role && one.remark === remark),
   );
-  return whole && { finding: whole.finding, pointers };
+  const messages = part?.messages?.filter(({ name }) =>
+    whole?.messages?.some((one) => one.name === name),
+  );
+  return whole && { finding: whole.finding, pointers, messages };
 }
 
 /** Returns undefined if the step was not recorded. */
-export function startAt({ events, sites }: Recording, pointer: Pointer): Start | undefined {
+export function startAt(
+  { events, sites }: Recording,
+  pointer: Pointer,
+): (Start & { readonly node: string | undefined }) | undefined {
   const own = events.findLast(({ event, node }) =>
     pointer.node === undefined
       ? event === pointer.event
@@ -45,85 +67,52 @@ export function startAt({ events, sites }: Recording, pointer: Pointer): Start |
   if (own === undefined) return undefined;
   const ofNode = events.filter(({ node }) => node === own.node);
   const at = ofNode.indexOf(own);
-  const stepsIn = (before: number, after: number): LocatedStep[] =>
-    ofNode
-      .slice(Math.max(0, at - before), at + after + 1)
-      .flatMap(({ steps, dependencies = [] }) =>
-        dependencies.map((step, i) => ({ ...step, site: sites[steps[i]![0]]! })),
-      );
-  const step = chooseStep(stepsIn, pointer);
-  return step && { step: step.id, remark: pointer.remark };
+  const steps = ofNode
+    .slice(Math.max(0, at - (pointer.role === 'write' ? EVENTS_MAX : 0)), at + 1)
+    .flatMap(({ steps: ran, dependencies = [] }) =>
+      dependencies.map((step, i) => ({ ...step, site: sites[ran[i]![0]]! })),
+    );
+  const [step, action] = chooseStep(steps, pointer) ?? [];
+  const remark = [action, pointer.remark].filter(Boolean).join(' ') || undefined;
+  return step && { step: step.id, remark, node: own.node };
 }
 
-/** @param stepsIn returns the steps of the event, and of some of the node's events around it */
+/** Returns a step, and what the recording shows it to have done. */
 function chooseStep(
-  stepsIn: (before: number, after: number) => LocatedStep[],
+  steps: readonly LocatedStep[],
   pointer: Pointer,
-): LocatedStep | undefined {
-  const steps = stepsIn(0, 0);
-  const conditions = steps.filter(({ site }) => site.kind === 'condition');
-  switch (pointer.role) {
-    case 'write':
-      return stepsIn(EVENTS_MAX, 0).findLast(({ writes }) =>
-        writes.some(({ name }) => pointer.field.test(name)),
-      );
-    case 'reaction': {
-      const test = conditions.find(({ reads }) => reads.some((r) => pointer.field.test(r.name)));
-      return test && reactionTo(steps.slice(steps.indexOf(test)));
-    }
-    case 'decision': {
-      const within = steps[0]?.site.within;
-      return conditions.findLast(({ site }) => site.within === within) ?? conditions.at(-1);
-    }
-    case 'call':
-      return steps.findLast(({ site }) => pointer.code.test(site.text));
-    case 'caller': {
-      const earlier = stepsIn(EVENTS_MAX, 0);
-      const entry = earlier.find(({ id }) => id === steps.at(-1)?.parent);
-      return earlier.find(({ id }) => id === entry?.parent) ?? steps.at(-1);
-    }
-    case 'wait': {
-      const rpc = steps.findLast(({ site }) => site.kind === 'wait' && site.awaits === 'reply');
-      return rpc && waitAfter(rpc, stepsIn(EVENTS_MAX, EVENTS_MAX));
-    }
+): readonly [LocatedStep, action?: string] | undefined {
+  if (pointer.role === 'call') {
+    const step = steps.findLast(({ site }) => pointer.code.test(site.text));
+    return step && [step];
   }
+  if (!('field' in pointer)) return undefined;
+  const isOfField = ({ name }: { readonly name: string }): boolean => pointer.field.test(name);
+  if (pointer.role !== 'reaction') {
+    const writing = steps.filter(({ writes }) => writes.some(isOfField));
+    const step =
+      pointer.role === 'write'
+        ? writing.at(-1)
+        : writing.find(({ site }) => site.kind === 'assignment');
+    return step && [step, writeText(step.writes.find(isOfField)!)];
+  }
+  const test = steps.find(({ site, reads }) => site.kind === 'condition' && reads.some(isOfField));
+  if (test === undefined) return undefined;
+  const step = assignmentAfter(steps.slice(steps.indexOf(test)));
+  return step === undefined
+    ? [test, `tested ${test.reads.find(isOfField)!.name}`]
+    : [step, writeText(step.writes[0]!)];
 }
 
-/**
- * Returns the next assignment of the first step's call or of its callees, before the call loops
- * back. If there is none, returns the last decision.
- */
-function reactionTo([test, ...later]: readonly LocatedStep[]): LocatedStep | undefined {
-  const [reaction, ids] = [[test!], new Set([test!.parent, test!.id])];
+/** Returns the next assignment of the first step's call or its callees, before that call loops. */
+function assignmentAfter([test, ...later]: readonly LocatedStep[]): LocatedStep | undefined {
+  const ids = new Set([test!.parent, test!.id]);
   for (const step of later) {
     if (!ids.has(step.parent)) continue;
     const isLoop = step.parent === test!.parent && step.site.line < test!.site.line;
     if (isLoop || step.site.awaits === 'reply') break;
+    if (step.site.kind === 'assignment' && step.writes.length > 0) return step;
     ids.add(step.id);
-    reaction.push(step);
   }
-  return (
-    reaction.find(({ site }) => site.kind === 'assignment') ??
-    reaction.findLast(({ site }) => site.kind === 'condition')
-  );
-}
-
-/** Returns the next wait of the nearest function that has called or spawned an RPC, or the RPC. */
-function waitAfter(rpc: LocatedStep, steps: readonly LocatedStep[]): LocatedStep {
-  const positions = new Map(steps.map(({ id }, i) => [id as number | undefined, i]));
-  for (
-    let at = positions.get(rpc.parent);
-    at !== undefined;
-    at = positions.get(steps[at]!.parent)
-  ) {
-    const { site, parent } = steps[at]!;
-    if (site.kind === 'function') continue;
-    const wait = steps
-      .slice(at)
-      .find(
-        (one) => one.parent === parent && one.site.kind === 'wait' && one.site.awaits !== 'lock',
-      );
-    if (wait !== undefined) return wait;
-  }
-  return rpc;
+  return undefined;
 }

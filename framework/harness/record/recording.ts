@@ -163,9 +163,18 @@ export interface Dependencies {
   readonly results?: readonly string[] | undefined;
 }
 
+/** The fields of a `send` record that identify its message. */
+export type MessageId = Pick<TraceRecord, 'event' | 'to' | 'label' | 'n'>;
+
 /** A message of the trace, and the ID of the step that has sent it. */
-export interface SendingStep extends Pick<TraceRecord, 'event' | 'to' | 'label' | 'n'> {
+export interface SendingStep extends MessageId {
   readonly step: number;
+}
+
+/** A message whose statement an explanation shows. */
+export interface CitedMessage extends MessageId {
+  /** The words for the message in the excerpt's heading, such as `the rejection`. */
+  readonly name: string;
 }
 
 /** The steps that one node took in one event. */
@@ -187,8 +196,10 @@ export interface RecordedEvent {
 export interface Start {
   /** The step's {@link Dependencies.id}. */
   readonly step: number;
-  /** A fact for the heading of the step's excerpt. */
+  /** What the step did, for the heading of its excerpt, such as `changed commitIndex`. */
   readonly remark?: string | undefined;
+  /** A later line of the step's function to mark, which has no step of its own. */
+  readonly line?: number;
 }
 
 /** Selects the calls of the functions that have one name. */
@@ -243,6 +254,8 @@ export interface Recording {
   readonly related?: readonly number[] | undefined;
   /** The statement that the findings are about, or one for each of two conflicting events. */
   readonly starts?: readonly Start[] | undefined;
+  /** The messages that the findings are about. */
+  readonly messages?: readonly CitedMessage[] | undefined;
   /** The ID of the last step before the check failed. Undefined if that check is the user's own. */
   readonly failedStep?: number | undefined;
   /** True if that step is a call during which the check failed. */
@@ -274,6 +287,11 @@ export const NO_RECORDING: Recording = { files: [], sites: [], events: [] };
 /** Returns a location's field in lower case, because Go capitalizes the fields of a message. */
 export function fieldOf({ name, field = name }: Location): string {
   return field.toLowerCase();
+}
+
+/** Says what a write did, as in `changed commitIndex`. */
+export function writeText(write: Write): string {
+  return `${isChange(write) ? 'changed' : 'set'} ${write.field ?? write.name}`;
 }
 
 /** Returns true if a write gave a field, an element or a shared variable another value. */

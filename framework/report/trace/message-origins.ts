@@ -1,7 +1,7 @@
 /** Says where the message that an event handles came from, and where a later reply to it did. */
 import { Excerpts, type CitedStep } from '../../explain/code/excerpts.ts';
 import { DependencyGraph } from '../../explain/code/graph.ts';
-import { originIn } from '../../explain/code/judged-result.ts';
+import { messageBuilder } from '../../explain/code/message-builder.ts';
 import { isNodeStart } from '../../explain/code/run-index.ts';
 import { wholePast } from '../../explain/questions/whole-past.ts';
 import { Exchanges } from '../../explain/timeline/exchanges.ts';
@@ -11,7 +11,6 @@ import { isArrival, REPLY } from '../../explain/trace/messages.ts';
 import type { Excerpt } from '../../harness/record/explanation.ts';
 import type { Recording } from '../../harness/record/recording.ts';
 import type { Job } from '../../harness/job/job.ts';
-import { captureValue } from '../../harness/value-text.ts';
 import { Trace, type TraceRecord } from '../../../sim/index.ts';
 
 export interface MessageOrigin {
@@ -94,7 +93,7 @@ export function messageOrigins(
     const hasCode = graph.stepsOf(graph.index.at(send.event)).length > 0;
     if (isFolded && lowerNames !== undefined && (lowerNames.test(send.label) || !hasCode))
       return { text, excerpt: undefined };
-    const builder = isReply ? replyBuilder(graph, send) : requestBuilder(graph, send);
+    const builder = messageBuilder(graph, send);
     const cited =
       builder ??
       (send.event < event
@@ -137,37 +136,6 @@ function sendsAround(exchanges: Exchanges, event: number): TraceRecord[] {
   return sends.filter((send) => send !== undefined);
 }
 
-/** One event can send equal replies to several requests, so the request's own calls come first. */
-function replyBuilder(
-  graph: DependencyGraph,
-  { event, replyTo, payload }: TraceRecord,
-): CitedStep | undefined {
-  const steps = graph.stepsOf(graph.index.at(event));
-  const own = steps.filter(({ parent }) => graph.step(parent)?.event.record.event === replyTo);
-  return originIn(graph, own.length > 0 ? own : steps, payload, 'reply');
-}
-
-/** Follows the content of a request from the call that has sent it back to its first statement. */
-function requestBuilder(graph: DependencyGraph, send: TraceRecord): CitedStep | undefined {
-  const isSame = ({
-    event,
-    to,
-    label,
-    n,
-  }: Pick<TraceRecord, 'event' | 'to' | 'label' | 'n'>): boolean =>
-    event === send.event && to === send.to && label === send.label && n === send.n;
-  const call = graph.step(graph.recording.sends?.find(isSame)?.step);
-  if (call === undefined) return undefined;
-  const { text } = captureValue(send.payload);
-  for (let step = call; ;) {
-    const copied = step.reads.find(({ value }) => value === text);
-    const source = copied && graph.sourceOf(step, copied);
-    if (source === undefined || source.order >= step.order || source.event.node !== send.from)
-      return { step, remark: step === call ? 'sends the message' : 'builds the message' };
-    step = source;
-  }
-}
-
 /** Returns the sender's statement that has set the first value which an event reads from it. */
 function fieldWriter(
   graph: DependencyGraph,
@@ -178,7 +146,7 @@ function fieldWriter(
     .stepsOf(graph.index.at(event))
     .flatMap((reader) => reader.reads.map((read) => graph.sourceOf(reader, read)))
     .find((source) => source?.event.node === from);
-  return step && { step, remark: 'sets a value in the message' };
+  return step && { step, remark: 'set a value in the message' };
 }
 
 /** A library may send a message in an event of its own, in which no recorded code runs. */
@@ -190,5 +158,5 @@ function lastBefore(graph: DependencyGraph, { event, from }: TraceRecord): Cited
   const causes = graph.index.causesOf(sent, Infinity);
   if (isNodeStart(step.event.record) && causes.some(({ record }) => record.kind === 'timer'))
     return undefined;
-  return { step, remark: 'the last statement that led to the message' };
+  return { step, remark: 'ran last before the message was sent' };
 }

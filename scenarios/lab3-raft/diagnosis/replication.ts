@@ -8,7 +8,8 @@ import {
   type Exchange,
   type GroupHistory,
 } from './group-history.ts';
-import type { Diagnosis, Pointer } from '../../../framework/harness/pack/diagnosis.ts';
+import type { Diagnosis } from '../../../framework/harness/pack/diagnosis.ts';
+import { citedMessage } from '../../../framework/harness/record/diagnosis.ts';
 
 /** An outcome of an RPC repeats if it occurs this often. */
 const REPEATS_MIN = 3;
@@ -72,7 +73,7 @@ function silence(group: GroupHistory, { leader, follower }: Link): Diagnosis | u
     return undefined;
   return {
     finding: `Leader ${leader} has sent ${follower} no request since ${seconds(last.timeUs)}.`,
-    pointers: [{ event: last.event, role: 'wait' }],
+    related: [last.event],
   };
 }
 
@@ -104,19 +105,11 @@ function rejections(group: GroupHistory, link: Link): Diagnosis | undefined {
       ? `, all with prevLogIndex ${indexes[0]}`
       : `, with prevLogIndex between ${indexes[0]} and ${indexes.at(-1)}${pace}`;
   const series = seriesText(group, 'rejected', rejected);
-  const pointers: Pointer[] = [
-    {
-      event: last.answered!.event,
-      role: 'reaction',
-      field: /succe|\.ok$/i,
-      remark: 'after a rejection',
-    },
-    { event: last.replied!.event, role: 'decision', remark: 'before it rejects' },
-  ];
+  const { event } = last.answered!;
   return {
     finding: `${series}${indexes.includes(undefined) ? '' : detail}.`,
-    // Every log matches at its start, so the leader cannot go back any further.
-    pointers: last.args.prevLogIndex! <= 0 ? pointers.toReversed() : pointers,
+    messages: [citedMessage(last.replied!, 'the rejection')],
+    pointers: [{ event, role: 'reaction', field: /succe|\.ok$/i, remark: 'after the rejection' }],
   };
 }
 
@@ -129,12 +122,12 @@ function repeatedSnapshot(group: GroupHistory, link: Link): Diagnosis | undefine
     ).filter(({ method, answered }) => method === 'InstallSnapshot' && answered !== undefined);
   if (!persists(group, snapshotsIn(link.requests))) return undefined;
   const snapshots = snapshotsIn(link.allRequests);
-  const { replied, answered } = snapshots.at(-1)!;
+  const { sent, answered } = snapshots.at(-1)!;
   return {
     finding: `${seriesText(group, 'answered', snapshots)}, and accepted no entries.`,
+    messages: [citedMessage(sent, 'the snapshot request')],
     pointers: [
-      { event: answered!.event, role: 'decision', remark: 'after the reply' },
-      { event: replied!.event, role: 'decision' },
+      { event: answered!.event, role: 'assignment', field: /next/i, remark: 'after the reply' },
     ],
   };
 }
@@ -153,8 +146,6 @@ function missingEntries(group: GroupHistory, link: Link): Diagnosis | undefined 
   if (args.entries?.length !== 0) return { finding: logs };
   return {
     finding: `${logs} The ${sent.label} at ${seconds(sent.timeUs)} had no entries.`,
-    pointers: [
-      { event: sent.event, role: 'write', field: /entries$/i, remark: 'sends no entries' },
-    ],
+    messages: [citedMessage(sent, 'a request without entries')],
   };
 }

@@ -1,6 +1,6 @@
 /** Converts the raw records of a native run to a trace that `view` and `replay` can show. */
 import type { Revealed } from '../../../harness/pack/view.ts';
-import type { Recording, CodeSite } from '../../../harness/record/recording.ts';
+import type { Recording, CodeSite, SendingStep } from '../../../harness/record/recording.ts';
 import type { IgnoredAdvice } from '../../../harness/judge/check-class.ts';
 import { StepLog } from '../../../harness/record/step-log.ts';
 import type { Trace } from '../../../../sim/index.ts';
@@ -22,7 +22,7 @@ import { LastSaves } from './last-saves.ts';
 import { RaftChecks } from './raft-checks.ts';
 import { indexOffsetIn } from './raft-requests.ts';
 import { nodeName, studentFrames, type RawRecord, type RawSite } from './raw-trace.ts';
-import { RpcConverter, type Rpc } from './rpcs.ts';
+import { messageIdOf, RpcConverter, type Rpc } from './rpcs.ts';
 import type { SavedEvents } from './saved-events.ts';
 import { withGroupNames } from './server-names.ts';
 import { TraceBuilder, type Actor } from './trace-builder.ts';
@@ -120,7 +120,7 @@ export async function convertTrace(
     actorOf: (owner) => builder.actorOf({ owner }),
     module: context.module,
     calls: [...calls.values()],
-    recording: { files, sites, events, droppedUntil, problems },
+    recording: { files, sites, events, droppedUntil, problems, sends: converter.sends },
     thinnedUntil,
     completeUntil: thinnedUntil > 0 ? 0 : converter.completeUntil,
   };
@@ -147,6 +147,9 @@ class Converter {
   readonly rpcs: RpcConverter;
   readonly calls = new Map<number, ClerkCall>();
   readonly log = new StepLog();
+  readonly sends: SendingStep[] = [];
+  /** The step of the previous record that has started to wait, if that record is code. */
+  private waitStep: number | undefined;
   /** The time at which a process first stopped recording its code. */
   limitNs: number | undefined;
   /** The processes that are not recording their code, and the last event of any earlier gap. */
@@ -186,6 +189,7 @@ class Converter {
       this.paused.add(Math.max(0, -record.owner));
     } else if (record.kind === 'code' && this.paused.delete(record.process))
       this.gapEnd = this.builder.event;
+    if (record.kind !== 'call') this.waitStep = undefined;
     if (['create', 'caller', 'code-limit', 'print-limit'].includes(record.kind)) return;
     const { builder, network } = this;
     if (record.kind === 'test-step') return builder.addTestStep(record);
@@ -233,6 +237,14 @@ class Converter {
     if (this.loggedEvent !== builder.event)
       log.begin((this.loggedEvent = builder.event), actor.node);
     this.readSteps(record);
+    this.waitStep = this.readers.get(record.process)!.waitStep;
+  }
+
+  /** The statement that makes a call is recorded right before it, and waits for its reply. */
+  private noteSend(rpc: Rpc): void {
+    const step = this.waitStep;
+    if (step !== undefined) this.sends.push({ ...messageIdOf(rpc), step });
+    this.waitStep = undefined;
   }
 
   private noteCall(record: RawRecord<'invoke' | 'result'>, actor: Actor): void {
@@ -288,6 +300,7 @@ class Converter {
       checks.applied(actor, record);
     } else if (['call', 'handle', 'reply', 'return'].includes(record.kind)) {
       const rpc = rpcs.convert(record as Parameters<RpcConverter['convert']>[0]);
+      if (rpc !== undefined && record.kind === 'call') this.noteSend(rpc);
       // Raft's rules are about running servers, whose state the trace has.
       if (rpc !== undefined && rpc.isOfKilled !== true && record.kind !== 'return')
         checks.onRpc(actor, rpc);

@@ -27,6 +27,9 @@ export function crashFacts(
       frame.function.startsWith(site.within) &&
       isOnLine(recording, { ...frame, line: Math.min(site.line, frame.line) })(site),
   );
-  const starts = step === undefined ? [] : [{ step: step.id, remark: 'fails here' }];
+  // The line of the stack is marked, even if it has no step of its own, as an Unlock does not.
+  const line = step?.site.line === frame.line ? {} : { line: frame.line };
+  const starts =
+    step === undefined ? [] : [{ step: step.id, ...line, remark: 'ended the process' }];
   return { event: last?.event, findings: [], related: [], starts, isCrash: true };
 }

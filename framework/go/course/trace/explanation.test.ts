@@ -93,7 +93,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')('a failure of a service'
 
   test('shows the put that a restart has lost', () => {
     expect(explanations.get('TestRestart5A')).toMatch(
-      /g1\.s0 set kv\.data\[.*After the restart.*\n.*that value comes from here/,
+      /g1\.s0 set kv\.data\[.*After the restart.*\n.*produced that value/,
     );
   });
 
@@ -117,7 +117,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')('a failure of a service'
 
   test('starts at the line of a panic, with the values that it had read', () => {
     expect(explanations.get('TestPanic5A')).toMatch(
-      new RegExp(`${at(SERVER, 'panics')} in .*: fails here`),
+      new RegExp(`${at(SERVER, 'panics')} in .*: ended the process`),
     );
     expect(explanations.get('TestPanic5A')).toMatch(shown('panics', 'Value\\) = 8'));
   });

@@ -1,5 +1,5 @@
 import type { Pack } from '../../../harness/pack/pack.ts';
-import type { Start } from '../../../harness/record/recording.ts';
+import type { CitedMessage, Start } from '../../../harness/record/recording.ts';
 import type { RunResult } from '../../../harness/judge/result.ts';
 import type { TestOutcome } from '../test-output.ts';
 import type { BrokenRule } from './blame.ts';
@@ -14,6 +14,8 @@ export interface FailureFacts extends Pick<RunResult, 'event' | 'subject'> {
   readonly related: readonly number[];
   /** The statement that the findings are about, or one for each of two conflicting events. */
   readonly starts?: readonly Start[];
+  /** The messages that the findings are about. */
+  readonly messages?: readonly CitedMessage[];
   /** True if the solution has panicked or exited. */
   readonly isCrash?: boolean;
   /** True if the tester's message is unknown, so that no step may be blamed. */

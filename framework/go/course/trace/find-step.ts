@@ -7,8 +7,7 @@ import type {
 import { studentFrames, type RawSite } from './raw-trace.ts';
 
 /** A recorded step, with the event in which it ran. */
-export interface FoundStep {
-  readonly id: number;
+export interface FoundStep extends Dependencies {
   readonly event: number;
   readonly site: CodeSite;
 }
@@ -23,7 +22,7 @@ export function findLastStep(
     const i = steps.findLastIndex(([site], position) =>
       matches(sites[site]!, position, dependencies![position]!),
     );
-    if (i >= 0) return { id: dependencies![i]!.id, event, site: sites[steps[i]![0]]! };
+    if (i >= 0) return { ...dependencies![i]!, event, site: sites[steps[i]![0]]! };
   }
   return undefined;
 }

@@ -316,6 +316,7 @@ export class RunTracer {
           findings: rejected === undefined ? facts.findings : [`${rejected}.`],
           related: facts.related,
           starts: facts.starts,
+          messages: facts.messages,
           hasLowerLayer: hasRaft && !isRaftTest,
         },
         facts.diagnosis,

@@ -2,18 +2,17 @@
  * Explains the failures of Raft's tests from what the tester itself can see: the results of Start,
  * the messages on applyCh, and the RPCs. None of this depends on Raft's fields.
  */
-import { startAt } from '../../../harness/record/diagnosis.ts';
-import type { Recording, Start } from '../../../harness/record/recording.ts';
+import type { CitedMessage, Start } from '../../../harness/record/recording.ts';
 import { largestGroups } from '../../../harness/group-by.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
 import { findStatement, resultsOf } from './find-step.ts';
 import { raftRequest } from './raft-requests.ts';
-import type { Rpc } from './rpcs.ts';
-import type { Pointer } from '../../../harness/pack/diagnosis.ts';
+import { messageIdOf, type Rpc } from './rpcs.ts';
 
 export interface ComplaintFacts {
   readonly findings: readonly string[];
-  readonly starts: readonly Start[];
+  readonly starts?: readonly Start[];
+  readonly messages?: readonly CitedMessage[];
   /** The event in which the rejected value was produced. */
   readonly event?: number | undefined;
 }
@@ -42,13 +41,9 @@ export function explainComplaint(
   return undefined;
 }
 
-function startsAt(recording: Recording, pointer: Pointer): Start[] {
-  return [startAt(recording, pointer) ?? []].flat();
-}
-
 function noRequests({ rpcs, gap }: ConvertedTrace): ComplaintFacts | undefined {
   return rpcs.length === 0 && gap === undefined
-    ? { findings: ['No server has sent an RPC.'], starts: [] }
+    ? { findings: ['No server has sent an RPC.'] }
     : undefined;
 }
 
@@ -60,7 +55,7 @@ function startResults({ recording }: ConvertedTrace): ComplaintFacts | undefined
   const calls = own.map(({ argument, value }) => `Start(${argument}) returned ${value}`);
   return {
     findings: [`On ${last.node}, ${calls.join(', and then ')}.`],
-    starts: [{ step: last.id, remark: 'the last result' }],
+    starts: [{ step: last.id, remark: 'returned that result' }],
     event: last.event,
   };
 }
@@ -85,28 +80,33 @@ function appliedElsewhere(
   const applied = own.at(-1) ?? later.find(({ index }) => index === indexes.at(-1));
   if (applied === undefined) return undefined;
   const sent = findStatement(traced, applied.actor.node, applied.event, applied.site);
-  const starts = [{ step: result.id }, ...(sent ? [{ step: sent.id }] : [])];
+  const starts = [
+    { step: result.id, remark: 'returned that index' },
+    ...(sent ? [{ step: sent.id, remark: 'applied the command' }] : []),
+  ];
   const finding =
     `On ${result.node}, Start(${command}) returned ${result.value}, but ${applied.actor.node} ` +
     `applied ${own.length > 0 ? 'that' : 'another'} command with CommandIndex ${applied.index}.`;
   return { findings: [finding], starts };
 }
 
-function busiestSender({ rpcs, recording }: ConvertedTrace): ComplaintFacts | undefined {
+function busiestSender({ rpcs }: ConvertedTrace): ComplaintFacts | undefined {
   const recent = rpcs.filter(({ sentNs }) => rpcs.at(-1)!.sentNs - sentNs <= 1e9);
   const [most] = largestGroups(recent, ({ caller, method }) => `${caller.node} ${method}`);
   if (most === undefined) return undefined;
-  const { caller, method, sendEvent: event = 0 } = most.at(-1)!;
+  const { caller, method } = most.at(-1)!;
   const empty = most.filter((rpc) => raftRequest(rpc)?.entries?.length === 0).length;
   const ms = Math.ceil((most.at(-1)!.sentNs - most[0]!.sentNs) / 1e6);
   const finding =
     `${caller.node} sent its last ${most.length} ${method} within ${ms} ms` +
     `${empty > 0 ? `, ${empty === most.length ? 'all' : empty} of them without entries` : ''}.`;
-  const starts = startsAt(recording, { event, role: 'wait' });
-  return { findings: [finding], starts };
+  return {
+    findings: [finding],
+    messages: [{ ...messageIdOf(most.at(-1)!), name: 'the last one' }],
+  };
 }
 
-function resentEntries({ rpcs, recording, gap }: ConvertedTrace): ComplaintFacts | undefined {
+function resentEntries({ rpcs, gap }: ConvertedTrace): ComplaintFacts | undefined {
   const copies = rpcs.flatMap((rpc): { rpc: Rpc; index: number }[] => {
     const { prevLogIndex, entries = [] } = raftRequest(rpc) ?? {};
     return prevLogIndex === undefined
@@ -119,12 +119,11 @@ function resentEntries({ rpcs, recording, gap }: ConvertedTrace): ComplaintFacts
   );
   if (most.length < 2) return undefined;
   const { rpc, index } = most.at(-1)!;
-  const pointer = { event: rpc.sendEvent ?? 0, role: 'write', field: /entries$/i } as const;
   const count = `${gap === undefined ? '' : 'at least '}${most.length}`;
   return {
     findings: [
       `${rpc.caller.node} sent ${rpc.to} the entry at index ${index} in ${count} requests.`,
     ],
-    starts: startsAt(recording, { ...pointer, remark: 'sends it again' }),
+    messages: [{ ...messageIdOf(rpc), name: 'the last of them' }],
   };
 }

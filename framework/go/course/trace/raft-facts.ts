@@ -1,6 +1,6 @@
 /** Chooses between a broken rule, a stall and the tester's own view to explain a test of Raft. */
 import { startAt } from '../../../harness/record/diagnosis.ts';
-import type { Start } from '../../../harness/record/recording.ts';
+import { isChange, writeText, type Start } from '../../../harness/record/recording.ts';
 import type { TestOutcome } from '../test-output.ts';
 import type { BrokenRule } from './blame.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
@@ -57,11 +57,13 @@ export function raftFacts(
 /** Returns the statement in which a server broke a rule, or else the one that made its state. */
 function startsOf(traced: ConvertedTrace, broken: BrokenRule): Start[] {
   const { pointer, isLatestChange = false, isUncertain = false } = broken;
-  const remark = 'the step described above';
-  const pointed = pointer && startAt(traced.recording, { remark, ...pointer });
+  const pointed = pointer && startAt(traced.recording, pointer);
   if (pointed !== undefined) return [pointed];
   const step = findStatement(traced, broken.node, broken.siteEvent, broken.site);
-  const isProven = !isLatestChange && !isUncertain;
-  const fact = isUncertain ? 'the last save' : 'the failure was detected after this';
-  return step === undefined ? [] : [{ step: step.id, remark: isProven ? remark : fact }];
+  if (step === undefined) return [];
+  if (isUncertain) return [{ step: step.id, remark: 'made the last save' }];
+  if (!isLatestChange) return [{ step: step.id, remark: 'took the step described above' }];
+  // A server that has changed nothing is known only by its last Unlock, which explains nothing.
+  const write = step.writes.find(isChange);
+  return write === undefined ? [] : [{ step: step.id, remark: writeText(write) }];
 }

@@ -1,4 +1,5 @@
 /** Converts the raw records of RPCs to sends, deliveries and losses. */
+import type { MessageId } from '../../../harness/record/recording.ts';
 import { withPaperNames } from '../../wasm/raft-fields/paper-names.ts';
 import { nodeName, studentFrames, type RawRecord } from './raw-trace.ts';
 import { WAKE_US, type Actor, type RecordDetails, type TraceBuilder } from './trace-builder.ts';
@@ -167,6 +168,10 @@ export class RpcConverter {
     }
     rpc.callerEvent = builder.event;
   }
+}
+
+export function messageIdOf({ sendEvent = 0, to, method, n }: Rpc): MessageId {
+  return { event: sendEvent, to, label: method, n };
 }
 
 function requestOf({ caller, to, method, n, args }: Rpc): Omit<RecordDetails, 'kind'> {

@@ -5,9 +5,10 @@
  */
 import { isEvent, type Trace, type TraceRecord } from '../../../../sim/index.ts';
 import { groupBy } from '../../../harness/group-by.ts';
-import type { RecordedEvent } from '../../../harness/record/recording.ts';
+import type { MessageId, RecordedEvent, SendingStep } from '../../../harness/record/recording.ts';
 
 export class SavedEvents {
+  private readonly trace: Trace;
   private readonly all: readonly TraceRecord[];
   /** The saved events that each node has not reached yet, the latest first. */
   private readonly ahead: ReadonlyMap<string | undefined, TraceRecord[]>;
@@ -15,6 +16,7 @@ export class SavedEvents {
   private readonly matches = new Map<number, TraceRecord>();
 
   constructor(saved: Trace) {
+    this.trace = saved;
     this.all = saved.records.filter(isEvent);
     this.ahead = groupBy(this.all.toReversed(), ({ node }) => node);
   }
@@ -49,6 +51,20 @@ export class SavedEvents {
       return saved === undefined
         ? { ...recorded, event: this.all[next - 1]?.event ?? 0, laterUs: timeUs }
         : { ...recorded, event: saved.event };
+    });
+  }
+
+  /** Gives messages their saved numbers, which also differ if the traces have different gaps. */
+  renumberSends(sends: readonly SendingStep[], trace: Trace): SendingStep[] {
+    const alike = (one: Trace, { event, to, label }: MessageId): TraceRecord[] =>
+      one
+        .of(event)
+        .filter((note) => note.kind === 'send' && note.to === to && note.label === label);
+    return sends.flatMap((send) => {
+      const event = this.matches.get(send.event)?.event ?? 0;
+      const [own, saved] = [alike(trace, send), alike(this.trace, { ...send, event })];
+      const same = own.length === saved.length && saved[own.findIndex(({ n }) => n === send.n)];
+      return same ? [{ ...send, event, n: same.n }] : [];
     });
   }
 

@@ -57,6 +57,7 @@ export async function secondRecording(
     return {
       ...recording,
       events: numbered.filter(({ laterUs }) => name !== undefined || laterUs === undefined),
+      sends: events.renumberSends(recording.sends ?? [], trace),
       droppedUntil: all.findLast(({ timeUs }) => timeUs * 1000 < droppedNs)?.event,
       isPart: window.fromNs > 0 || last < all.length,
     };

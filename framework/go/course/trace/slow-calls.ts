@@ -57,5 +57,5 @@ function longestWait(traced: ConvertedTrace, call: ClerkCall): Slowness {
     `The call at ${(startUs / 1e6).toFixed(3)} s spent ${Math.round(longest.us / 1000)} of its ` +
     `${Math.round(durationMs(call))} ms until a wait in ${sleep.site.within} ended on ` +
     `${longest.chain[0]!.node}.`;
-  return { findings: [finding], starts: [{ step: sleep.id, remark: 'the wait ends' }] };
+  return { findings: [finding], starts: [{ step: sleep.id, remark: 'ended that wait' }] };
 }

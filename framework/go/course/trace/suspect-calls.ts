@@ -35,7 +35,7 @@ export function returnOf(recording: Recording, { returned, method }: ClerkCall):
     ({ event }) => event === returned?.event,
     ({ kind, within }) => kind === 'return' && within === method,
   );
-  return step === undefined ? [] : [{ step: step.id, remark: 'returns to the tester' }];
+  return step === undefined ? [] : [{ step: step.id, remark: 'returned to the tester' }];
 }
 
 /** Finds the append whose value is missing from a result, or is in it twice. */
@@ -93,8 +93,8 @@ function repeatedAppend({ events, sites }: Recording, value: string): Start[] {
   );
   const first = appends.find(({ site }) => site === again?.site);
   if (again === undefined) return [];
-  const earlier = first === again ? [] : [{ step: first!.id, remark: 'appends the value' }];
-  return [...earlier, { step: again.id, remark: 'appends it again' }];
+  const earlier = first === again ? [] : [{ step: first!.id, remark: 'appended the value' }];
+  return [...earlier, { step: again.id, remark: 'appended it again' }];
 }
 
 /**
@@ -125,7 +125,9 @@ function guardOf(
     const isChanged = from !== undefined && value !== write.value;
     return {
       finding,
-      writer: isChanged ? { step: from, remark: `the last write to ${write.name}` } : undefined,
+      writer: isChanged
+        ? { step: from, remark: `made the last write to ${write.name}` }
+        : undefined,
     };
   }
   return undefined;

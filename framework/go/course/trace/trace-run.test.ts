@@ -54,7 +54,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tracing', { timeout: 30
     const { facts, remarks } = await traceFirstTest(module, true);
 
     expect(remarks.at(-1)).toMatch(/too long/);
-    expect(facts).toMatchObject({ isCrash: true, starts: [{ remark: 'fails here' }] });
+    expect(facts).toMatchObject({ isCrash: true, starts: [{ remark: 'ended the process' }] });
   });
 
   test('names the clerks of an outline in the order of their first calls', async () => {
@@ -100,7 +100,7 @@ func (ck *Clerk) Get() { os.Stdout.WriteString(ck.name + "\\n") }`;
     const { gap, facts, remarks } = await traceFirstTest(module);
 
     expect(gap).toBeUndefined();
-    expect(facts.starts).toMatchObject([{ remark: 'the step described above' }]);
+    expect(facts.starts).toMatchObject([{ remark: 'took the step described above' }]);
     expect(remarks.at(-1)).toContain('only some of the printed lines');
   });
 
@@ -122,7 +122,7 @@ func (ck *Clerk) Get() { os.Stdout.WriteString(ck.name + "\\n") }`;
     const module = edited(tracedModule(), RAFT, '\treturn rf\n', `\t${loop}; return rf\n`);
     const { facts, outcome } = await traceFirstTest(module, true);
 
-    expect(facts.starts).toMatchObject([{ remark: 'the step described above' }]);
+    expect(facts.starts).toMatchObject([{ remark: 'took the step described above' }]);
     expect(outcome!.busyLoop).toMatchObject({ file: RAFT, line: 36 });
   });
 });
