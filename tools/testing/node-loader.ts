@@ -36,7 +36,7 @@ export function loadedFileOf(loaded: object): UserCode | undefined {
 }
 
 /**
- * Returns a lab's scenario with your own invariants, for `testProperty`, `overSeeds` or
+ * Returns a scenario with your own invariants, for `testProperty`, `overSeeds` or
  * `runScenario`.
  * @throws UsageError if one is not an invariant, or if two have the same name
  * @example
