@@ -56,7 +56,7 @@ const crashes = fc.uniqueArray(fc.tuple(fc.constantFrom(...CLIENTS), fc.nat(60))
   selector: ([node]) => node,
 });
 
-test('an invariant gets exactly the operations that have ended, and changes no digest', async () => {
+test('an invariant gets exactly the operations that end, and changes no digest', async () => {
   const counts = { restarted: 0, lost: 0, unanswered: 0 };
   const property = fc.asyncProperty(fc.nat(), crashes, async (seed, downs) => {
     const faults: FaultAction[] = [

@@ -65,7 +65,7 @@ test('the variations of a regression do not stretch an outage beyond a time limi
   expect([tried, found, checks]).toEqual([19, undefined, ['fast']]);
 });
 
-test('an invariant without a time is shrunk in other ways too, but in the same cluster', async () => {
+test('an invariant without a time is shrunk further, but in the same cluster', async () => {
   const empty = raftInvariant('empty', ({ node }) => node.lastIndex === 0);
   const { plan } = await runExperiment('raft', { servers: 5, clients: 1, rate: 2, time: '2s' });
   const shrunk = (await shrink(checked('raft', empty), plan, { host }))!.plan;
