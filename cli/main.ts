@@ -14,7 +14,8 @@ import { UnknownOptionError } from './options/experiment-options.ts';
 import { projectVersionNote } from './options/project-version.ts';
 import type { PackOptions } from './options/target-options.ts';
 import { formatHelp, formatShortHelp, HELP_ALL } from './short-help.ts';
-import { forgetNotes, overrideProgress } from './terminal/output.ts';
+import { forgetNotes } from './terminal/output.ts';
+import { overrideProgress, setIdle, watchTerminal } from './terminal/progress.ts';
 import { exitCodeOfError, isUsage, UsageError } from '../framework/harness/judge/usage-error.ts';
 import { drawRandomSeed } from './definitions/shared.ts';
 
@@ -55,6 +56,7 @@ function program(isHelpComplete: boolean): Command {
   }
   root.commandsGroup('Setup:').helpCommand('help [command]', 'show the help of a command');
   root.hook('preAction', async (_root, command) => {
+    watchTerminal(`running faultlab ${command.name()}`);
     drawRandomSeed(command);
     const note = ['init', 'complete'].includes(command.name()) ? undefined : projectVersionNote();
     if (note !== undefined) process.stderr.write(`Note: ${note}\n`);
@@ -93,6 +95,7 @@ export async function main(): Promise<void> {
   } catch (error) {
     process.exitCode = await fail(error);
   }
+  setIdle(true);
 }
 
 /**

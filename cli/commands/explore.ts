@@ -20,7 +20,8 @@ import { blaming } from '../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../options/subject.ts';
 import { Runs } from '../runs.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
-import { print, printJson, ProgressLine } from '../terminal/output.ts';
+import { print, printJson } from '../terminal/output.ts';
+import { ProgressLine } from '../terminal/progress.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';
 
 export interface ExploreOptions extends SubjectOptions, JobsOption {

@@ -14,7 +14,8 @@ import { SuiteTable } from '../../tools/grade/report/suite.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../options/jobs.ts';
-import { print, printJson, ProgressLine } from '../terminal/output.ts';
+import { print, printJson } from '../terminal/output.ts';
+import { ProgressLine } from '../terminal/progress.ts';
 import { pageWidth } from '../../framework/report/text/node-width.ts';
 import { seedRange, parseBail } from '../options/seeds.ts';
 import { TestRunner } from '../running/test-runner.ts';
@@ -70,7 +71,7 @@ async function runSuite(
   const names = tests.map(({ test }) => test);
   const table = new SuiteTable({ tests: names, range, set, width: pageWidth() });
   const rows: SuiteRow[] = [];
-  const status = new ProgressLine(isText || json);
+  const status = new ProgressLine();
   const runTest = (runner: TestRunner, test: SuiteTest): Promise<SuiteRow | undefined> =>
     runner
       .run({
@@ -93,7 +94,6 @@ async function runSuite(
     for await (const row of inOrder(runners, tests, runTest, mayBeLast)) {
       if (row === undefined) continue;
       rows.push(row);
-      status.clear();
       reporter.onTests?.(suiteCases(row));
       if (json) printJson(row);
       if (isText) print(table.add(row));

@@ -2,22 +2,16 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
 import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
 import { defaultReporter } from './default.ts';
-import { stopProgress } from '../terminal/output.ts';
+import { ProgressLine } from '../terminal/progress.ts';
 
-const { isTTY } = process.stderr;
-beforeEach(() => {
-  vi.useFakeTimers({ toFake: ['performance'] });
-  process.stderr.isTTY = true;
-});
+beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => {
-  stopProgress();
   vi.useRealTimers();
   vi.restoreAllMocks();
-  process.stderr.isTTY = isTTY;
 });
 
 test('the rate and the remaining time ignore resumed results', () => {
-  const shown = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const shown = vi.spyOn(ProgressLine.prototype, 'show').mockReturnValue();
   const reporter = defaultReporter();
   const pass = { seed: '1', verdict: 'pass', expected: 'pass' } as RunResult;
   reporter.onSweepStart?.({ scenario: 'a' } as SweepHeader, 100);

@@ -1,5 +1,6 @@
 import { statusOf } from '../../tools/grade/grade-rows.ts';
-import { printJson, ProgressLine } from '../terminal/output.ts';
+import { printJson } from '../terminal/output.ts';
+import { ProgressLine } from '../terminal/progress.ts';
 import { gradeProgress } from './grade/progress.ts';
 import { together, type Reporter } from './reporter.ts';
 import type { OtherRun } from '../../framework/harness/sweep/other-tests.ts';

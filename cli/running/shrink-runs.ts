@@ -3,7 +3,7 @@ import type { JobReport } from '../../framework/harness/job/job.ts';
 import type { Shrunk } from '../../framework/harness/shrink/shrink-plan.ts';
 import { shrinkRun, type Runs } from '../../framework/harness/shrink/shrink-run.ts';
 import { sizeText } from '../../framework/report/text/shrink.ts';
-import { ProgressLine } from '../terminal/output.ts';
+import { ProgressLine } from '../terminal/progress.ts';
 
 /** Shrinks a failing plan in a worker. If interrupted, returns the smallest plan so far. */
 export async function shrinkRuns(

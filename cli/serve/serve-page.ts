@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
 import { openInBrowser } from './open-in-browser.ts';
 import { print } from '../terminal/output.ts';
+import { setIdle } from '../terminal/progress.ts';
 
 const LOOPBACK = '127.0.0.1';
 
@@ -51,6 +52,7 @@ export async function servePage(
   });
   const url = `http://${LOOPBACK}:${(server.address() as AddressInfo).port}${root}`;
   print(`${url}   (press Ctrl-C to stop)`);
+  setIdle(true);
   if (isOpened) openInBrowser(new URL(url));
   if (!interrupted.aborted) {
     await new Promise((resolve) => interrupted.addEventListener('abort', resolve));

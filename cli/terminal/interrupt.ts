@@ -33,7 +33,7 @@ export function onInterrupt(): AbortSignal {
 
 /** Prints what Ctrl-C has cut off. Prints nothing if `--bail` or an edit has ended the work. */
 export function printInterruption(text: string): void {
-  // On a terminal, first erase the progress line.
+  // On a terminal, first erase the ^C that it has echoed.
   const erase = process.stderr.isTTY ? '\r\u001b[2K' : '';
   if (latest?.aborted === true) process.stderr.write(`${erase}${text}\n`);
 }

@@ -5,7 +5,8 @@ import type { Shrinking } from '../../framework/report/text/node-smaller-run.ts'
 import type { OutcomeOptions } from '../../framework/report/text/outcome.ts';
 import { sizeText } from '../../framework/report/text/shrink.ts';
 import { Runs } from '../runs.ts';
-import { print, ProgressLine } from './output.ts';
+import { print } from './output.ts';
+import { ProgressLine } from './progress.ts';
 
 /**
  * Prints each part of {@link explainedOutcome} as soon as it is ready. A failure is shrunk first if

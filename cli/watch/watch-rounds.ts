@@ -9,7 +9,7 @@ import { clean, visible } from '../../framework/report/text/fold.ts';
 import { exitCodeOfError, isUsage, UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { watchClone } from './clone-watch.ts';
 import { FileWatch } from './file-watch.ts';
-import { stopProgress } from '../terminal/output.ts';
+import { setIdle, stopProgress } from '../terminal/progress.ts';
 
 /** Displays the state of the loop between two rounds. */
 export interface WatchScreen {
@@ -72,8 +72,12 @@ async function watchFiles(
       reportEdit();
       const outdated = new AbortController();
       const change = files.change().finally(() => outdated.abort());
+      setIdle(false);
       const exitCode = await round(outdated.signal)
-        .finally(stopProgress)
+        .finally(() => {
+          stopProgress();
+          setIdle(true);
+        })
         .catch((error: unknown) => {
           if (!canBeFixedByEdit(error, isFirst)) throw error;
           screen.error(error.message);

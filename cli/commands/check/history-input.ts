@@ -2,6 +2,7 @@ import { startingWith } from '../../../porcupine-ts/formats/lines.ts';
 import { TextPieces, textPieces } from '../../../framework/harness/files/node-read-text.ts';
 import { FileError } from '../../../framework/harness/files/file-error.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { setIdle } from '../../terminal/progress.ts';
 
 /** Returns the name of a history file for use in messages. */
 export function nameOfInput(file: string): string {
@@ -35,7 +36,9 @@ export async function openHistory(file: string): Promise<HistoryInput> {
 async function standardInput(): Promise<TextPieces> {
   const pieces = new TextPieces(nameOfInput('-'));
   try {
+    setIdle(true);
     for await (const piece of process.stdin) pieces.add(piece as Buffer);
+    setIdle(false);
     return pieces;
   } catch (error) {
     if (error instanceof FileError) throw error;

@@ -1,11 +1,8 @@
 import type { LevelLimits } from '../../../porcupine-ts/index.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
-import { ProgressLine } from '../../terminal/output.ts';
+import { ProgressLine } from '../../terminal/progress.ts';
 
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
-
-/** A check that ends within this time shows no progress line. */
-const QUIET_MS = 1000;
 
 /** Applies `--max-steps` and `--timeout` to each phase of a check, and shows its progress. */
 export class SearchLimits {
@@ -43,7 +40,6 @@ export class SearchLimits {
 
   private showProgress(steps: number): void {
     const { elapsedMs, timeoutMs } = this;
-    if (elapsedMs < QUIET_MS) return;
     const limit =
       timeoutMs === undefined ? '; --timeout sets a limit' : ` of ${timeoutMs / 1000} s`;
     const millions = (steps / 1_000_000).toFixed(1);

@@ -26,6 +26,7 @@ import { textWidth } from '../../../framework/report/text/node-width.ts';
 import { savedTestRun } from '../../../tools/grade/go/saved-trace.ts';
 import { DEFAULT_PORT, parsePort, parseStopRequest, type DebugOptions } from './options.ts';
 import { GO_ADVICE, openTarget, searchStop, type FoundStop } from './search.ts';
+import { setIdle } from '../../terminal/progress.ts';
 
 /** The environment variable that marks the child process. */
 const IS_SEARCH = 'FAULTLAB_SEARCH_STOP';
@@ -58,6 +59,7 @@ export async function debugCommand(what: string, options: DebugOptions): Promise
   const found = await searchInChild();
   if (typeof found === 'number') return found;
   const target = await openTarget(run);
+  setIdle(true);
   printStop(found);
   if (!isAttached) printAttachAdvice(port);
   let hasStopped = false;

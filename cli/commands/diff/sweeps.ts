@@ -3,7 +3,7 @@ import { sweepChanges, type SweepChanges } from '../../../framework/report/diff/
 import { StoredSweep } from '../../../framework/report/store/node-sweep-file.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { jobsFor } from '../../options/jobs.ts';
-import { ProgressLine } from '../../terminal/output.ts';
+import { ProgressLine } from '../../terminal/progress.ts';
 import { Runs } from '../../runs.ts';
 import { optionsOfWords } from '../../options/target-options.ts';
 

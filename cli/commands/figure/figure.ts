@@ -22,7 +22,8 @@ import type { PackOptions } from '../../options/target-options.ts';
 import { Runs } from '../../runs.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
-import { print, printJson, ProgressLine } from '../../terminal/output.ts';
+import { print, printJson } from '../../terminal/output.ts';
+import { ProgressLine } from '../../terminal/progress.ts';
 
 export interface FigureOptions extends JobsOption, PackOptions {
   readonly runs?: string;

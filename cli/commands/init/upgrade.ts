@@ -9,6 +9,7 @@ import { INSTALL_SCRIPT } from '../../options/project-version.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { print } from '../../terminal/output.ts';
 import { setUpProject } from './project-setup.ts';
+import { setIdle } from '../../terminal/progress.ts';
 
 /** `init --upgrade`: moves the project in the current folder to the installed Faultlab. */
 export function upgradeCommand(): number {
@@ -18,6 +19,7 @@ export function upgradeCommand(): number {
   setUpProject('.');
   // The second command is needed only if npm's scripts are disabled.
   const command = `npm install --no-audit --no-fund && node ${INSTALL_SCRIPT}`;
+  setIdle(true);
   if (spawnSync(command, { shell: true, stdio: 'inherit' }).status !== 0)
     throw new UsageError('init --upgrade: npm install failed; fix its error above, and try again');
   if (existsSync('handouts')) orFileError('handouts', updateHandouts);

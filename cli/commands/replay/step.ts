@@ -27,6 +27,7 @@ import { recordState } from './record-state.ts';
 import type { ReplayOptions } from './replay.ts';
 import { driftOf } from '../../running/drift.ts';
 import { planText } from '../../../framework/harness/define/stored-values.ts';
+import { setIdle } from '../../terminal/progress.ts';
 
 /** The options of `replay` that cannot be combined with `--step`. */
 const INCOMPATIBLE = [
@@ -108,6 +109,7 @@ async function readCommands(stepper: Stepper, interrupted: AbortSignal): Promise
   for await (const line of lines) {
     // Echo piped commands, so that the output reads like an interactive session.
     if (!isTerminal) print(stepper.prompt + line);
+    setIdle(false);
     const output = await executeSafely(stepper, line);
     if (output === undefined || interrupted.aborted) break;
     if (output.length > 0) print(output.join('\n'));
@@ -117,6 +119,7 @@ async function readCommands(stepper: Stepper, interrupted: AbortSignal): Promise
 }
 
 function ask(lines: Interface, stepper: Stepper, isTerminal: boolean): void {
+  setIdle(true);
   if (!isTerminal) return;
   lines.setPrompt(pc.bold(stepper.prompt));
   lines.prompt();

@@ -10,6 +10,7 @@ import { hasSavedCode, type SavedTestRun } from '../../../tools/grade/go/saved-t
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { warn } from '../../terminal/output.ts';
 import { validateView, type View } from '../../terminal/trace-view.ts';
+import { during } from '../../terminal/progress.ts';
 
 /** A process starts to record at its next RPC or Unlock, so its window opens this much earlier. */
 const LEAD_MS = 1000;
@@ -41,7 +42,10 @@ async function codeFor(test: SavedTestRun, question: CodeQuestion): Promise<Reco
   const { recording, result } = test.report;
   if (hasSavedCode(test, question.first, question.last)) return recording;
   const { recordAgain } = await import('../../../tools/grade/go/record-again.ts');
-  const again = await recordAgain(test, question, onInterrupt());
+  const again = await during(
+    `repeating ${result.scenario} to record its code`,
+    recordAgain(test, question, onInterrupt()),
+  );
   if (again === undefined) throw new WorkersClosed();
   if (typeof again === 'object') return again;
   warn(

@@ -23,6 +23,7 @@ import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';
 import { parseDuration } from '../../options/seeds.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { print } from '../../terminal/output.ts';
+import { setIdle } from '../../terminal/progress.ts';
 
 /** The options that only `--debug` uses. */
 export interface DebugOptions {
@@ -146,6 +147,7 @@ class DebugSession {
         );
       }
       this.copyOutput(folder);
+      setIdle(true);
       await this.debug(folder);
       return ExitCode.asExpected;
     } finally {

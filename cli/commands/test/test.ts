@@ -28,7 +28,8 @@ import {
   type EachSeedOptions,
 } from '../../options/seeds.ts';
 import { onInterrupt, printInterruption } from '../../terminal/interrupt.ts';
-import { print, printJson, ProgressLine } from '../../terminal/output.ts';
+import { print, printJson } from '../../terminal/output.ts';
+import { ProgressLine } from '../../terminal/progress.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { limitsOfEnvironment } from '../../../framework/harness/workers/node-limits.ts';
 import { LastFailures } from '../../../tools/grade/solution/last-failures.ts';
@@ -221,7 +222,7 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
   const isText = printsText(options);
   const { json = false, verbose = false } = options;
   const { version } = await findToolchain(selection.suite.module.root);
-  const status = new ProgressLine(isText || json);
+  const status = new ProgressLine();
   const failures = new FailureRecorder(selection.suite, invocation);
   const session: TestSession = {
     ...sessionFor(selection, pass),
@@ -229,7 +230,6 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
     onProgress: (step) => status.show(step),
     onUnfinished: (run) => printInterruption(unfinishedText(invocation, run)),
     async onRun(test, outcome, folder) {
-      status.clear();
       if (verbose)
         (json ? process.stderr : process.stdout).write(readFileSync(join(folder, OUTPUT_FILE)));
       if (failedRun(outcome) === undefined) return;
@@ -241,12 +241,10 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
       if (outcome.status === 'failed') pass.onFailure();
       status.show(`explaining the failure of ${test.name}`);
       await failures.record(test, outcome, folder, pass.interrupted, (known) => {
-        status.clear();
         if (isText) for (const line of known) print(indented(line));
         printed = known.length;
       });
       const repeat = isFirst ? [`Repeat: ${repeatCommand(invocation, test, outcome.seed)}`] : [];
-      status.clear();
       if (isText)
         for (const line of [...failures.detailsOf(test).slice(printed), ...repeat].flatMap(
           wrapCommand,
@@ -257,12 +255,11 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
   if (isText) print(heading(selection, version, options));
   const results: TestResult[] = [];
   const lapMs = startLaps();
-  status.start('building the tests');
+  status.show('building the tests');
   try {
     for await (const result of runCourseTests(session, ended)) {
       const { test, compileErrors } = result;
       const details = failures.detailsOf(test);
-      status.clear();
       if (compileErrors !== undefined && !results.some((one) => one.test.folder === test.folder)) {
         process.stderr.write(`${test.folder} does not compile:\n${visible(compileErrors)}\n`);
       }

@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { unloadable } from '../../../tools/grade/grade-rows.ts';
-import { ProgressLine } from '../../terminal/output.ts';
 import type { GradeJob } from '../../../tools/grade/solution/job.ts';
 import { jsonReporter } from '../json.ts';
 import { together } from '../reporter.ts';
@@ -40,19 +39,6 @@ test.each([
     expect(linesWithin(60_000)).toEqual([]);
   },
 );
-
-test('a terminal shows a long step that has started right after another one', () => {
-  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  const status = new (class extends ProgressLine {
-    protected override readonly isOn = true;
-  })();
-  status.start('loading');
-  status.show('raft/quick');
-  status.show('raft/stuck');
-  vi.advanceTimersByTime(3000);
-  status.stop();
-  expect(write).toHaveBeenCalledWith(expect.stringContaining('raft/stuck (for 3 s)'));
-});
 
 test('the estimate for a class counts down in whole seconds, until it is exceeded', () => {
   vi.spyOn(process.stdout, 'write').mockReturnValue(true);

@@ -1,4 +1,4 @@
-import type { ProgressLine } from '../../terminal/output.ts';
+import type { ProgressLine } from '../../terminal/progress.ts';
 import type { Reporter } from '../reporter.ts';
 
 /**
@@ -10,7 +10,7 @@ export function gradeProgress(status: ProgressLine, estimate = (): string => '')
   return {
     onGradeStart(job) {
       [name, total, done] = [job.name, 0, 0];
-      status.start(() => `loading ${name}${estimate()}`);
+      status.show(() => `loading ${name}${estimate()}`);
     },
     onPlan: (tests) => void (total = tests.length),
     onRow: () => void done++,

@@ -9,7 +9,8 @@ import {
 import { quoted } from '../../../framework/report/shell-word.ts';
 import { clean, visible } from '../../../framework/report/text/fold.ts';
 import { seconds, wrap } from '../../../framework/report/text/run.ts';
-import { print, ProgressLine } from '../../terminal/output.ts';
+import { print } from '../../terminal/output.ts';
+import { ProgressLine } from '../../terminal/progress.ts';
 import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import type { GradedTest } from '../../../tools/grade/grading.ts';
 import type { GradeJob } from '../../../tools/grade/solution/job.ts';
@@ -55,7 +56,7 @@ export class QuickReporter implements Reporter {
     this.namesPart = labs.some((lab) => /^\d\D$/.test(lab));
     if (labs.length > 0) this.options += ` --lab ${labs.join(',')}`;
     if (tests !== undefined) this.options += ` --tests ${quoted(tests)}`;
-    this.status.start(`loading ${name}`);
+    this.status.show(`loading ${name}`);
   }
 
   onPlan(tests: readonly GradedTest[], { about }: CodeInfo, notes: readonly string[]): void {
@@ -73,17 +74,14 @@ export class QuickReporter implements Reporter {
   }
 
   onFailure(test: GradedTest, seed: string, reason: string): void {
-    this.status.clear();
     this.printHeading(`${FAILURE_LABELS.failed}  ${clean(test.name)}  seed ${seed}`, reason);
   }
 
   onVerdict(row: GradeRow): void {
-    this.status.clear();
     this.printVerdict(row);
   }
 
   onRow(row: GradeRow): void {
-    this.status.clear();
     if (this.group.length > 0 && titleOf(this.group[0]!) !== titleOf(row)) this.endGroup();
     this.group.push(row);
     this.printProblem(row);

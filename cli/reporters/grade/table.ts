@@ -2,7 +2,8 @@ import type { Grade } from '../../../tools/grade/grade-rows.ts';
 import { GradeTable } from '../../../tools/grade/report/grade.ts';
 import type { GradeJob } from '../../../tools/grade/solution/job.ts';
 import { visible } from '../../../framework/report/text/fold.ts';
-import { print, ProgressLine } from '../../terminal/output.ts';
+import { print } from '../../terminal/output.ts';
+import { ProgressLine } from '../../terminal/progress.ts';
 import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import { together, type Reporter } from '../reporter.ts';
 import { gradeProgress } from './progress.ts';
@@ -34,7 +35,6 @@ export function tableReporter(write: (text: string) => void, width: number): Rep
 export function terminalReporter(): Reporter {
   const status = new ProgressLine();
   const table = tableReporter((text) => {
-    status.clear();
     print(text);
   }, pageWidth());
   return together(gradeProgress(status), {
