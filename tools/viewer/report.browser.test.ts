@@ -69,6 +69,22 @@ describePages('the page of a failure', (pages) => {
     expect(await commandOf(page)).toContain('/3-shrunk/original.json');
   });
 
+  test('has the source of only the shrunk run, and names the command for the original', async () => {
+    const cwd = folderWith('examples/raft-async.ts');
+    const file = join(cwd, 'raft-async.ts');
+    writeFileSync(file, readFileSync(file, 'utf8').replace(' && isUpToDate;', ';'));
+    await faultlab(cwd, 'sweep raft/chaos-3 --impl raft-async.ts --bail --jobs 1');
+    const page = await view(cwd);
+    expect(await page.locator('.source').count()).toBe(1);
+    await page.getByRole('link', { name: 'Show the original run' }).click();
+    await page.getByRole('link', { name: 'Show the shrunk run' }).waitFor();
+
+    expect(await page.locator('.source').count()).toBe(0);
+    const text = await page.locator('body').innerText();
+    const [, plan] = /code of this run: npx faultlab view (\S+\/\d+\/plan\.json)/.exec(text)!;
+    expect(await (await view(cwd, ` ${plan}`)).locator('.source').count()).toBe(1);
+  });
+
   test('opens its list at the put that a shard has lost', async () => {
     const cwd = folderWith('LICENSE');
     const [key] = /\bk\d+\b/.exec(await faultlab(cwd, 'run shardkv/chaos-3 --seed 1 --bug S1'))!;

@@ -37,6 +37,8 @@ import { driftOf } from '../../running/drift.ts';
 import { VERSION } from '../../../framework/harness/define/version.ts';
 import { planSize, type PlanSize } from '../../../framework/harness/shrink/plan-size.ts';
 import { shrinkingText } from '../../../framework/report/text/smaller-run.ts';
+import { quoted } from '../../../framework/report/shell-word.ts';
+import { withoutLatest } from '../../options/last-report.ts';
 import { invariantCode } from './invariant-code.ts';
 import { parseWindow, runForPage } from './window.ts';
 
@@ -58,6 +60,13 @@ interface ViewedRun {
   readonly report: PageReport;
   /** The page's title and data, if only this process can repeat the run. */
   readonly local?: { readonly title: string; readonly data: Uint8Array } | undefined;
+}
+
+interface PageParts {
+  readonly ownViews?: readonly View[];
+  /** The run from which the shown one was shrunk, and the file with its plan. */
+  readonly original?: PageReport;
+  readonly originalPlan?: string;
 }
 
 /** Maximum number of trace records for which a page offers to rerun the simulation. */
@@ -102,21 +111,27 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     // The seed of a plan from another version may now produce another run.
     const hasSavedCommand = drift === undefined && !isOtherCode && recorded?.faultlab === VERSION;
     const saved = hasSavedCommand ? recorded.outcome.repro : undefined;
-    const forPage = (one: JobReport, repro?: string): Promise<PageReport | undefined> =>
-      withCode(runs, repro ? { ...one, result: { ...one.result, repro } } : one, options);
-    const shown = await forPage(report, saved);
-    if (shown === undefined) return ExitCode.interrupted;
     const isAsSaved = drift === undefined && !isOtherCode && recorded !== undefined && !window;
-    const other = async (name: string, repro?: string): Promise<PageReport | undefined> => {
-      const run = isAsSaved ? await otherRun(join(what, name), runs, report, options) : undefined;
-      return run && (await forPage(run, repro));
-    };
+    const other = async (name: string): Promise<JobReport | undefined> =>
+      isAsSaved ? await otherRun(join(what, name), runs, report, options) : undefined;
+    const withSaved = (one: JobReport): JobReport =>
+      saved ? { ...one, result: { ...one.result, repro: saved } } : one;
+    const shrunk = await other(SHRUNK);
     // The saved command shrinks its run again, but it cannot undo the work of `shrink`.
-    const [shrunk, original] = [await other(SHRUNK, saved), await other(UNSHRUNK)];
-    if (interrupted.aborted) return ExitCode.interrupted;
-    if (shrunk !== undefined) page = pageOf(shrunk, [], { original: shown });
-    else if (original !== undefined) page = pageOf(shown, [], { original });
-    else page = drift === undefined ? pageOf(shown) : driftedPage(shown, file, drift.text);
+    const original = shrunk === undefined ? await other(UNSHRUNK) : withSaved(report);
+    // Only the run on which the page opens is recorded, because the original may be much longer.
+    const shown = await withCode(runs, withSaved(shrunk ?? report), options);
+    if (shown === undefined || interrupted.aborted) return ExitCode.interrupted;
+    if (original !== undefined) {
+      const plan = withoutLatest(shrunk === undefined ? join(what, UNSHRUNK) : file!);
+      page = pageOf(shown, [], {
+        original: {
+          ...original,
+          invariant: shown.invariant && invariantCode(runs.info, original.result),
+        },
+        originalPlan: plan,
+      });
+    } else page = drift === undefined ? pageOf(shown) : driftedPage(shown, file, drift.text);
   } finally {
     await runs.close();
   }
@@ -217,7 +232,7 @@ function writePage({ html, report }: ViewedRun, out: string, options: ViewComman
 function pageOf(
   report: PageReport,
   remarks: readonly string[] = [],
-  { ownViews, original }: { ownViews?: readonly View[]; original?: PageReport } = {},
+  { ownViews, original, originalPlan }: PageParts = {},
 ): ViewedRun {
   const { scenario, seed, verdict } = report.result;
   const { length } = report.trace.numbers.event;
@@ -231,12 +246,17 @@ function pageOf(
   const obstacle = ownViews === undefined ? obstacleToChanges(report, remarks) : COURSE_TEST;
   const again = obstacle === undefined ? specOfPlan(registry, report.plan!) : undefined;
   const isLocal = obstacle === undefined && hasUserCode(report.plan!);
+  const sourceRemark =
+    'Only the shrunk run has its source code on this page. To see the code of this run: ' +
+    `npx faultlab view ${quoted(originalPlan ?? '')}`;
+  const ofOriginal = (report.recording?.events.length ?? 0) > 0 ? [sourceRemark] : [];
   const data = runPage(report, views, remarks, {
     whyReadOnly: isLocal ? NEEDS_SERVER : obstacle,
     version: original && 'shrunk',
     shrinking: original && shrinkingOf(report, original),
     original:
-      original && runPage(original, views, [], { version: 'original', whyReadOnly: ONLY_SHRUNK }),
+      original &&
+      runPage(original, views, ofOriginal, { version: 'original', whyReadOnly: ONLY_SHRUNK }),
   });
   return {
     html: htmlPage(title, data, { again }),
