@@ -226,10 +226,9 @@ describe('run', () => {
     const { code, out } = await faultlab('run kv/unreliable-net --bug KV1 --seed 4');
 
     expect(code).toBe(1);
-    expect(out).toMatch(/^VIOLATION {2}kv\/unreliable-net {2}seed 4\n/);
+    expect(out).toMatch(/^VIOLATION {2}kv\/unreliable-net {2}seed 4 {2}digest \w{16}\n/);
     expect(out).toContain('failed check: "each put is applied exactly once"');
-    expect(out).toMatch(/event \d+ of \d+/);
-    expect(out).toContain('Timeline (seconds');
+    expect(out).toMatch(/^ +time +event +node +what happened.*\n +[\d.]+ +\d+ /m);
     expect(out).toContain('npx faultlab view .faultlab/kv/unreliable-net/4');
   });
 
@@ -387,7 +386,7 @@ describe('the files of a saved run', () => {
     const { code, out } = await faultlab('replay .faultlab/lock/nested/1 --until 0', { cwd });
 
     expect(code).toBe(1);
-    expect(out).toMatch(/VIOLATION {2}lock\/nested {2}seed 1\n[^]*"every client finishes"/);
+    expect(out).toMatch(/VIOLATION {2}lock\/nested {2}seed 1 [^]*"every client finishes"/);
   });
 });
 
@@ -493,8 +492,8 @@ describe('sweep', () => {
 
     expect(code).toBe(1);
     expect(out).toMatch(/3 of 3 seeds failed/);
-    expect(out).toMatch(/median per run: \d+ operations/);
-    expect(out).toMatch(/probes: 1 of 1 reached/);
+    expect(out).toMatch(/a typical seed had \d+ operations/);
+    expect(out).toMatch(/probes +1 of 1 reached/);
     expect(out).toMatch(/of 3 seeds failed in this way/);
     expect(out).toContain('.faultlab/lock/many-clients-reliable/');
   });
@@ -530,7 +529,7 @@ describe('sweep', () => {
     // 50 clerks use.
     const { out } = await faultlab('sweep kv/memory-many-clerks --set clerks=500 --count 9');
 
-    expect(out).toMatch(/1 seed;/);
+    expect(out).toMatch(/ 1 seed {2}digest /);
   });
 });
 

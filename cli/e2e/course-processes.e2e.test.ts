@@ -100,7 +100,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tests that start proces
     expect(out).toMatch(/raft1\/raft\.go:\d+ in Raft\.Start, on s0[^]*> +\d+ \| .*applyCh <-/);
     expect(out).toMatch(/rf\.last \+= step.*\n.*rf\.last: 1 -> 3/);
     const report = /^FAIL[^]*?Repeat:[^]*?--seed .*/m.exec(out)![0].split('\n');
-    expect(out).toContain('Timeline (seconds');
+    expect(out).toContain('what happened');
     expect(report.filter(({ length }) => length > 100)).toEqual([]);
     expect(code).toBe(1);
     const folder = /View: npx faultlab view (.*)/.exec(out)![1]!;
@@ -180,7 +180,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tests that start proces
     const { out } = await faultlab('test', toFile, '--lab', '3', '--log');
     const range = await faultlab('replay', '.faultlab/latest', '--log', '--until', '1.1s');
 
-    expect(out).not.toContain('Timeline');
+    expect(out).not.toContain('what happened');
     expect(out).toMatch(/ s0 +s1\b[^]*\| +\| pinged[^]*-- partition[^]*-- FAILURE: a command was/);
     expect(range.out.match(/pinged/g)).toHaveLength(2);
   });

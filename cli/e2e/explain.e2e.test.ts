@@ -63,20 +63,20 @@ async function trailOf(file: string): Promise<string> {
 test('run explains a shrunk run and saves its plan, unless --no-shrink is given', async () => {
   const command = 'run raft/chaos-5 --bug R2 --seed 2';
   const { out } = await run(command, { cwd, env: SHRINKING });
-  const [, events] = /shrunk run, with (\d+) events/.exec(out)!;
+  const [, event] = /shrunk\.json --event (\d+)/.exec(out)!;
   const file = '.faultlab/latest/shrunk.json';
   await run('view --out shrunk.html', { cwd });
   const shrunk = JSON.parse((await run(['run', file, '--json'], { cwd })).out) as RunResult;
   const original = await run(`${command} --no-shrink`, { cwd, env: SHRINKING });
 
-  expect(out).toMatch(/rerun .*--seed 2[^]*This is a shrunk run[^]*Timeline/);
+  expect(out).toMatch(/This is a shrunk run[^]*what happened[^]*rerun .*--seed 2/);
   const digest = /digest (\w+)/.exec(original.out)![1]!;
-  expect(out).toContain(`digest ${digest} before shrinking`);
+  expect(out.split('\n')[0]).toBe(`VIOLATION  raft/chaos-5  seed 2  digest ${digest}`);
   expect(out.match(/s\d restarted without.*/g)).toEqual([shrunk.reason]);
   expect(dataOf('shrunk.html').match(/(?<="digest":")\w+/g)).toEqual([shrunk.digest, digest]);
   expect(original.out).not.toContain('shrunk');
   expect(existsSync(path.join(cwd, file))).toBe(false);
-  expect(shrunk).toMatchObject({ verdict: 'violation', events: Number(events) });
+  expect(shrunk).toMatchObject({ verdict: 'violation', event: Number(event) });
 });
 
 test.each(['sweep raft/chaos-5 --bug R51 --count 1', 'grade ticket.ts --lab 2 --count 1 --bail'])(
@@ -90,7 +90,7 @@ test.each(['sweep raft/chaos-5 --bug R51 --count 1', 'grade ticket.ts --lab 2 --
         seed: string;
       };
 
-    expect(out).toMatch(/npx faultlab run .*--seed 1[^]*This is a shrunk run[^]*Timeline/);
+    expect(out).toMatch(/This is a shrunk run[^]*what happened[^]*npx faultlab run .*--seed 1/);
     expect(planOf('shrunk.json').seed).toBe(planOf('plan.json').seed);
     expect(planOf('shrunk.json')).not.toEqual(planOf('plan.json'));
   },
@@ -100,7 +100,7 @@ test('a report whose shrinking runs out of CPU time describes the original run',
   const env = { ...SHRINKING, FAULTLAB_SHRINK_MS: '100' };
   const { out } = await run('run raft/chaos-5 --bug R5 --seed 4', { cwd, env });
 
-  expect(out).toMatch(/This is the original run, because .* CPU time[^]*detected on /);
+  expect(out).toMatch(/This is the original run, because .* CPU time[^]*what happened/);
   expect(existsSync(path.join(cwd, '.faultlab/latest/shrunk.json'))).toBe(false);
 });
 
@@ -111,7 +111,7 @@ test('Ctrl-C ends the shrinking, and the report still has a timeline', async () 
   const { out, code } = await done;
 
   expect(code).toBe(130);
-  expect(out).toMatch(/rerun [^]*Timeline[^]*digest/);
+  expect(out).toMatch(/digest[^]*what happened[^]*rerun /);
 });
 
 test.each([
@@ -328,7 +328,9 @@ test("replay shows an event's code, and console.log with its node and time", asy
   const event = /^ *(\d+) +\d+\.\d+ +server#1 +got 2$/m.exec(whole.out)?.[1] ?? '';
   const one = await run(['replay', file, '--seed', '1', '--event', event], { cwd });
 
-  expect(whole.out.split('Timeline').map((part) => part.match(/got 2/g)?.length)).toEqual([1, 1]);
+  expect(whole.out.split('what happened').map((part) => part.match(/got 2/g)?.length)).toEqual([
+    1, 1,
+  ]);
   expect(one.out).toMatch(/logs\.ts:6 +add +state\.sum = n;.*\/\/ 1 -> 2/);
 });
 
@@ -367,7 +369,7 @@ test('a run that changes under recording keeps its verdict, and says so', async 
 
   expect(code).toBe(1);
   expect(out).toContain('wrong sum');
-  expect(out).toMatch(/The code is not shown, because Faultlab's recorder failed[^]*Timeline/);
+  expect(out).toMatch(/The code is not shown, because Faultlab's recorder failed[^]*what happened/);
   expect(out).not.toContain('reads-itself.ts:6');
 });
 
@@ -538,7 +540,7 @@ test('a stale read is shown, and not the read that has filled a cache', async ()
   const { out } = await run(`run kv --impl ${file} --loss 0 --rate 30 --time 2s`, { cwd });
 
   expect(out).toMatch(/> +\d+ \| +if \(known\) return known/);
-  expect(out).toContain(`#${/--event (\d+)/.exec(out)![1]} `);
+  expect(out).toMatch(new RegExp(`^ +[\\d.]+ +${/--event (\d+)/.exec(out)![1]} `, 'm'));
 });
 
 test("a report shows the release that has freed another client's lock", async () => {
@@ -589,7 +591,7 @@ test('a late stall names the handler, and suggests an event since its start', as
   const [, event] = /--event (\d+)/.exec(out)!;
 
   expect(out).toMatch(/On server, get was called at 5\d\.\d+ s .*\n +at late-stall\.ts:53 /);
-  expect(out).toMatch(new RegExp(`[56]\\d\\.\\d+ #${event} `));
+  expect(out).toMatch(new RegExp(`[56]\\d\\.\\d+ +${event} `));
 });
 
 test('shrink saves no longer a run than the report has shown', async () => {
@@ -601,10 +603,13 @@ export const makeReplicatedKvClerk = kv.replicatedKvClerk(rules, kv.replicatedCl
     cwd,
     env: SHRINKING,
   });
-  const { out } = await run('shrink .faultlab/latest --json', { cwd });
+  const [, folder] = /replay (\S+)\/shrunk\.json/.exec(report.out)!;
+  const eventsOf = async (line: string): Promise<number> =>
+    (JSON.parse((await run(`${line} --json`, { cwd })).out) as RunResult).events;
 
-  const [, shown] = /shrunk run, with (\d+) events/.exec(report.out)!;
-  expect((JSON.parse(out) as RunResult).events).toBeLessThanOrEqual(Number(shown));
+  expect(await eventsOf('shrink .faultlab/latest')).toBeLessThanOrEqual(
+    await eventsOf(`run ${folder}/shrunk.json`),
+  );
 });
 
 test('shrink does not call the shown run minimal if it has passed over a simpler one', async () => {

@@ -149,7 +149,7 @@ test.each([
   await overSeeds({ ...(await labScenario('raft/chaos-3')), invariants }, { seeds: 1 });`,
 ])('a check that only a test has gets a timeline, and a replay says so (%#)', async (script) => {
   const report = errorOf(script);
-  expect(report).toContain('Timeline');
+  expect(report).toContain('what happened');
   expect(report).not.toContain('npx faultlab');
 
   const { code, err } = await faultlab('replay');

@@ -98,9 +98,10 @@ describe('a job over files', () => {
     const guide = readFileSync(inProject('docs/experiments.md'), 'utf8');
     const [, source, line] = /```ts\n([^`]*)```\n```\nnpx faultlab (.*)/.exec(guide)!;
     writeFileSync(join(folder, 'lines.ts'), source!);
-    const { out } = await faultlab(line!.replace('docs/*.md', 'in/lines.txt'));
+    const { out } = await faultlab(`${line!.replace('docs/*.md', 'in/lines.txt')} --metrics`);
 
-    expect(out).toMatch(/of a sequential run[^]*splitKB=256,[^]*10 files written to counts/);
+    expect(out).toMatch(/of a sequential run[^]*10 files written to counts/);
+    expect(out).toMatch(/^settings\n[^]*splitKB=256,/m);
     expect(linesOf('counts')).toEqual(['in/lines.txt 400']);
   });
 

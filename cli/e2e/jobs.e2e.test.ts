@@ -9,7 +9,7 @@ const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-jobs-'));
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 const untimed = (text: string): string =>
-  text.replaceAll(/"wallMs":\d+/g, '"wallMs":0').replaceAll(/(simulated in|took) [\d.]+ m?s/g, '');
+  text.replaceAll(/"wallMs":\d+/g, '"wallMs":0').replaceAll(/(runs?|failed) in [\d.]+ m?s/g, '');
 
 async function sweptBy(jobs: number, words: string): Promise<unknown> {
   const { code, out, err } = await run(`sweep ${words} --jobs ${jobs}`, { cwd });

@@ -74,10 +74,14 @@ const faultlab = (line: string, env = {}): Promise<Outcome> => run(line, { cwd, 
 
 test.each([
   ['list --pack own.ts', 0, /^own\n +own\/quiet +counts its clients\n$/],
-  ['run own/quiet --impl one-rule.ts', 1, /^VIOLATION +own\/quiet +seed 1\n[^]*check: "right"$/m],
+  ['run own/quiet --impl one-rule.ts', 1, /^VIOLATION +own\/quiet +seed 1 [^]*check: "right"$/m],
   ['run own/quiet', 0, /^pass +own\/quiet +seed 1 +digest \w+$/m],
   ['sweep own/* --count 3', 0, /^pass +own\/quiet +3 seeds/m],
-  ['run own/quiet --bug OWN1', 1, /bug OWN1 is enabled[^]*view \.faultlab\/own\/quiet\/1/],
+  [
+    'run own/quiet --bug OWN1',
+    1,
+    /The bug: It is wrong[^]*--bug OWN1[^]*view \.faultlab\/own\/quiet\/1/,
+  ],
   ['view own/quiet --no-open --no-source', 0, /page\.html/],
   ['specimens list', 0, /^ +OWN1 +It is wrong/m],
   ['specimens show OWN1', 0, /guarantee: it is right[^]* --bug OWN1 --pack own\.ts\n/],

@@ -144,7 +144,7 @@ const faultlab = (line: string) => run(line.split(' '), { cwd });
 
 test('a stall says how to list the changes of a field', async () => {
   const { out } = await faultlab('run desk.ts --no-shrink');
-  const [, question] = /Show an event: npx faultlab (.*) --event \d+/.exec(out) ?? [];
+  const [, question] = /npx faultlab (.*) --event \d+ +# or --field NAME/.exec(out) ?? [];
 
   expect(out).not.toContain('tick was called');
   expect((await faultlab(`${question} --field isBusy`)).out).toMatch(
@@ -154,7 +154,7 @@ test('a stall says how to list the changes of a field', async () => {
 
 test('a line has the number with which --event shows its code and its sender', async () => {
   const timeline = await faultlab('replay desk.ts --grep row:11');
-  const [, event] = /^ +\S+ #(\d+) +desk +book /m.exec(timeline.out) ?? [];
+  const [, event] = /^ +\S+ +(\d+) +desk +receives book /m.exec(timeline.out) ?? [];
   const { out } = await faultlab(`replay desk.ts --event ${event}`);
 
   expect(out).toMatch(/desk\.ts:8 .*false -> true[^]*client sent book to desk in event \d+\./);
@@ -165,7 +165,7 @@ test('--node --until ends with the state of that node, and has no report', async
   const { out } = await faultlab('replay desk.ts --node desk --until 1s');
 
   expect(out).toMatch(/The last 10 of \d+ events[^]*Node state at 1000\.000 ms\n {2}desk +up/);
-  expect(out).not.toMatch(/client +up|Timeline/);
+  expect(out).not.toMatch(/client +up|what happened/);
 });
 
 test('a wrapped error is shown at its cause, whose line is neither cut nor folded', async () => {
@@ -204,7 +204,7 @@ test('--event folds a call that changed and decided nothing, unless --more is gi
 
 test('the question about a lost field leads to its save, and unrolls no checksum', async () => {
   const { out } = await faultlab('run journal.ts --no-shrink');
-  const [, question] = /Show an event: npx faultlab (.* --event \d+)/.exec(out) ?? [];
+  const [, question] = /npx faultlab (.* --event \d+)/.exec(out) ?? [];
   const answer = (await faultlab(question!)).out;
 
   expect(out).toMatch(/the last save of vote before the crash[^]*?record = \{vote:null\}/);
@@ -224,8 +224,22 @@ test('--field lists local copies only with --all', async () => {
 });
 
 test('--grep finds names and values, but not the words around them', async () => {
-  expect((await faultlab('replay desk.ts --grep ErrBusy --json')).out).toContain('returns');
-  expect((await faultlab('replay desk.ts --grep returns --json')).out).toBe('');
+  expect((await faultlab('replay desk.ts --grep ErrBusy --json')).out).toContain('replies');
+  expect((await faultlab('replay desk.ts --grep replies --json')).out).toBe('');
+});
+
+test('--grep --json gives the sender of a request and the start of a call as the cause', async () => {
+  const { out } = await faultlab('replay kv/reliable-put --grep put --json');
+  const lines = out
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as { type: string; cause: string });
+  const causesOf = (type: string): string[] =>
+    lines.filter((line) => line.type === type).map(({ cause }) => cause);
+
+  expect(new Set(causesOf('request'))).toEqual(new Set(['c0']));
+  expect(causesOf('operation')[0]).toBe('called at 0.000');
+  expect(lines.filter(({ cause }) => cause === '')).toEqual([]);
 });
 
 test('a terminal gets only the report, which follows a value into its call', async () => {
@@ -241,7 +255,7 @@ test('below lab 4, an unchanged Raft appears only on request, and no check does'
   const answer = async (question: string): Promise<string> =>
     (await faultlab(`replay kvraft --time 1s --rate 5 --loss 0 ${question}`)).out;
   const eventOf = async (text: string): Promise<string> =>
-    /#(\d+)/.exec(await answer(`--grep ${text}`))![1]!;
+    /^ +[\d.]+ +(\d+) /m.exec(await answer(`--grep ${text}`))![1]!;
   const put = await eventOf('ErrWrongLeader');
   const [folded, vote] = [
     await answer(`--event ${put}`),
@@ -260,7 +274,7 @@ test.each([
   ['desk.ts --until 1s', /#seats = \[\{isBusy:true\}\] +\(\S+ s, desk\.ts:8\)/],
   ['desk.ts --field #seats.length', /1 change of #seats\.length[^]*#seats\.length = 1/],
   ['desk.ts --field seats[row]?.isBusy', /isBusy: false -> true[^]*is about all of seats/],
-  ['desk.ts --more --until 0', /^(?![^]*ErrBusy\} +<-)[^]*depends on this code/],
+  ['desk.ts --more --until 0', /^(?![^]*replies ErrBusy)[^]*depends on this code/],
   ['desk.ts --event 1 --node client', /None of these events involves client/],
   ['desk.ts --field isBuzy', /no node sets a field "isBuzy" in this run; similar names: isBusy/],
   ['desk.ts --field seats --from 1s', /has no change\. The whole run has 4 changes, .* on desk/],

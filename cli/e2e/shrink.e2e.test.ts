@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Plan } from '../../framework/harness/define/plan.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
-import { EXAMPLES, run, start, type Outcome } from '../testing/built-command.ts';
+import { EXAMPLES, run, SHRINKING, start, type Outcome } from '../testing/built-command.ts';
 
 let folder = '';
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-shrink-'))));
@@ -47,11 +47,12 @@ describe('shrink', () => {
 
     expect(err).toBe('');
     expect(code).toBe(1);
-    expect(out).toMatch(/^Shrunk lock\/chaos seed 1 in \d+ runs/);
-    expect(out).toMatch(/^ {2}operations +36 +[1-9]$/m);
-    expect(out).toMatch(/^ {2}events +\d{3} +\d\d$/m);
-    expect(out).toMatch(/\(limit: 1000\)$[^]*^ {2}network profile: \S*steady$/m);
-    expect(out).toMatch(/^VIOLATION {2}lock\/chaos {2}seed 1\n.* acquired lock /m);
+    expect(out).toMatch(/^ {3}Shrunk lock\/chaos seed 1 in \d+ runs \(limit: 1000\)$/m);
+    expect(out).toMatch(/^ {5}operations +36 +[1-9]$/m);
+    expect(out).toMatch(/^ {5}events +\d{3} +\d\d$/m);
+    expect(readFileSync(join(shrunk, 'plan.json'), 'utf8')).toMatch(/"profile": "\S*steady"/);
+    expect(out).not.toContain('loses messages at random');
+    expect(out).toMatch(/^VIOLATION {2}lock\/chaos {2}seed 1 {2}digest \w+\n.* acquired lock /);
     expect(out).toContain('npx faultlab view .faultlab/lock/chaos/1-shrunk\n');
     expect(readdirSync(shrunk).toSorted()).toEqual([
       'history.jsonl',
@@ -74,8 +75,8 @@ describe('shrink', () => {
     const storm = await faultlab('shrink lock/chaos --bug KV9 --seed 10', home());
     const lost = await faultlab('shrink kv/unreliable-net --bug KV1 --seed 1', home());
 
-    expect(storm.out).toMatch(/^Remaining faults:\n {2}\w+ +0-\d+ ms {2}crash server$/m);
-    expect(lost.out).toMatch(/message faults:\n {2}put.reply #0 from server to c0 is dropped$/m);
+    expect(storm.out).toMatch(/^ {3}Remaining faults:\n {5}\w+ +0-\d+ ms {2}crash server$/m);
+    expect(lost.out).toMatch(/message faults:\n {5}put.reply #0 from server to c0 is dropped$/m);
   });
 
   test('gives the same plan for a result folder and for its plan file', async () => {
@@ -91,6 +92,25 @@ describe('shrink', () => {
     expect(byFolder.before['intents']).toBe(36);
     expect(again.plan).toEqual(bySeed.plan);
     expect(again.after).toEqual(again.before);
+  });
+
+  test('is suggested for a run with several faults, but not once it is shrunk', async () => {
+    const cwd = home();
+    const command = 'run lock/chaos --bug KV9 --seed 10';
+    const suggestion = /^ {3}shrink +npx faultlab (.*)$/m;
+    const [, suggested] = suggestion.exec((await faultlab(command, cwd)).out) ?? [];
+    expect(suggested).toBe('shrink .faultlab/lock/chaos/10');
+
+    // One run removes nothing, so these plans still have several faults.
+    const shrunk = await faultlab(`${suggested} --max-runs 1`, cwd);
+    const replayed = await faultlab('run .faultlab/lock/chaos/10-shrunk/plan.json', cwd);
+    const automatic = await run(command, { cwd, env: SHRINKING });
+
+    expect(automatic.out).toContain('This is a shrunk run');
+    for (const { out } of [shrunk, replayed, automatic]) {
+      expect(out).toContain('what happened');
+      expect(out).not.toMatch(suggestion);
+    }
   });
 
   test('reports a plan that does not fail, creates no folder and exits with 0', async () => {
@@ -139,7 +159,8 @@ describe('a regression', () => {
     const file = 'regressions/lock-chaos-LK5.json';
 
     expect(saved.code).toBe(1);
-    expect(saved.out).toContain(`saved in ${file}`);
+    expect(saved.out).toMatch(/^VIOLATION[^]*what happened[^]*State at [^]*Shrunk lock[^]*rerun /);
+    expect(saved.out.trimEnd().split('\n').at(-1)).toBe(`   saved in ${file}`);
     expect(JSON.parse(readFileSync(join(cwd, file), 'utf8'))).toMatchObject({
       format: 1,
       kind: 'regression',

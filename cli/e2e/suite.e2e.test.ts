@@ -137,7 +137,7 @@ describe('suite', () => {
       '(failed check: "a leader is elected within 5 s", the Limits table of lab 3A)',
     );
     expect(out).toMatch(
-      /^ {3}npx faultlab run TestInitialElection3A --seed 1 --impl raft\.ts {2}# faultlab .*, co/m,
+      /^ {3}npx faultlab run TestInitialElection3A --seed 1 --impl raft\.ts {2}# faultlab \S+$/m,
     );
     expect(out).toContain('\n 3A: 0 of 3 pass');
     expect(existsSync(join(cwd, '.faultlab', 'raft', 'initial-election', '1'))).toBe(true);

@@ -177,7 +177,7 @@ test('--bail stops at the n-th failure for any number of workers', async () => {
   const more = await on('one', `${WHOLE} --resume --bail 3`);
   const less = await on('one', `${WHOLE} --resume --bail`);
 
-  expect(one.out).toContain('stopped early because of --bail');
+  expect(one.out).toContain('then --bail stopped it');
   expect(results(`three/${FILE}`).length).toBe(5);
   // Resuming keeps all saved results.
   expect(more.out).toContain('3 of 8 seeds failed');
@@ -192,12 +192,12 @@ test('the dot, GitHub and file reporters can be combined', async () => {
   const github = await on('a', 'report show --reporter github', env);
 
   expect(dots.out).toMatch(
-    /^lock\/chaos {2}1\.\.40\n\.\.V\nVIOLATION .*seed 3\n(.+\n)+\n\.V\.\.V[.V]{32}\nVIOLATION/,
+    /^lock\/chaos {2}1\.\.40\n\.\.V\nSeed 3 of lock\/chaos has failed.*\n\n\.V\.\.V[.V]{32}\nVIOLATION/,
   );
   expect(kept('a/out/j.xml')).toMatch(/<testsuite name="lock\/chaos" tests="40" failures="1\d"/);
   expect(kept('a/out/page.html')).toContain('at most one client holds a lock at a time');
   expect(github.out).toMatch(
-    /\n::error title=lock\/chaos seed 5%3A failed check%3A "at most .*::c\d acquired lock "l\d"/,
+    /\n::error title=lock\/chaos seed 5%3A failed check%3A "at most .*::client c\d acquired lock "l\d"/,
   );
   expect(kept('summary.md')).toContain('| lock/chaos | VIOLATION | 40 |');
   expect((await on('a', 'report show --reporter gradescope=out/j.xml')).code).toBe(64);

@@ -51,7 +51,7 @@ test('--field accepts the path of a file as a timeline prints it', async () => {
 test('a pass describes a fault as a timeline does, with its end', async () => {
   const cut = { id: 'deaf', kind: 'cut', atMs: 700, untilMs: 900, to: 's1' };
   writeFileSync(path.join(cwd, 'faults.json'), JSON.stringify([cut]));
-  const text = 'cut all requests to s1, and the replies to them';
+  const text = 'cut all calls to s1 (both request and reply)';
 
   expect(await outputOf('run raft/initial-election --faults faults.json')).toContain(
     `${text} from 0.7 s to 0.9 s`,

@@ -36,18 +36,23 @@ describe('user code', () => {
     const { code, out } = await faultlab(`sweep --metrics examples/counter.scenario.ts --count 10`);
 
     expect(out).toMatch(/^pass {2}counter\/exactly-once {2}10 seeds/);
-    expect(out).toMatch(/probes: 1 of 1 reached/);
+    expect(out).toMatch(/probes +1 of 1 reached/);
     expect(code).toBe(0);
   });
 
-  test('an implementation passes, and the rerun command includes its path and hash', async () => {
+  test('an implementation passes, and the rerun command includes its path, and the plan its hash', async () => {
     const impl = 'examples/kv-async.ts';
     const { code, out } = await faultlab(`run lock/chaos --impl ${impl} --json`);
     const { verdict, repro } = JSON.parse(out) as Record<string, string>;
 
     expect([code, verdict]).toEqual([0, 'pass']);
     expect(repro).toContain(`--impl ${impl}`);
-    expect(repro).toMatch(/# faultlab \S+, code hash \S+-[0-9a-f]{12}$/);
+    expect(repro).toMatch(/# faultlab \S+$/);
+    expect(
+      JSON.parse(readFileSync(join(folder, '.faultlab/latest/plan.json'), 'utf8')),
+    ).toMatchObject({
+      code: { hash: expect.stringMatching(/^\S+-[0-9a-f]{12}$/) },
+    });
   });
 
   test('a pattern skips the parts that a solution lacks, and reports them', async () => {
@@ -117,12 +122,13 @@ describe('user code', () => {
     const { code, out } = await faultlab(`sweep kv/reliable-put --impl ${impl} --count 3`);
 
     expect(code).toBe(1);
-    expect(out).toMatch(/^CRASH {2}kv\/reliable-put {2}3 of 3 seeds failed/m);
+    expect(out).toMatch(/^CRASH {2}kv\/reliable-put {2}seed 1 [^]*^Sweep: 3 of 3 seeds failed/m);
     expect(out).toContain('TypeError: no such thing');
-    expect(out).toMatch(/detected on server at 0\.\d{6} s/);
+    expect(out).toMatch(/in put, on server at 0\.\d{3} s/);
     expect(out).toMatch(/at put \(throws\.ts:4:\d+\)/);
     // The saved result also has Faultlab's own frames, mapped to their sources.
     const kept = readFileSync(join(folder, '.faultlab/kv/reliable-put/1/result.json'), 'utf8');
+    expect(kept).toMatch(/"where": "server#1 at 0\.\d{6} s"/);
     expect(kept).toMatch(/<faultlab>\/sim\/\S+\.ts:\d+:\d+/);
   });
 

@@ -226,8 +226,8 @@ describe('TCP', () => {
 
     expect([...labels]).toContain('tcp');
     expect(failureTimeline(run).lines.map(({ text }) => text)).toEqual([
-      'GET /items',
-      'HTTP 200 [1 2]',
+      expect.stringMatching(/^receives GET \/items from client \(/),
+      expect.stringMatching(/^receives HTTP 200 \[1 2\] from server \(/),
       'log: exited with code 0',
     ]);
     expect(falseLines(run)).toEqual([]);

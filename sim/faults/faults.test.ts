@@ -287,7 +287,7 @@ describe('the trace', () => {
 
   test('a one-way cut on a labrpc network is described by its requests', () => {
     const text = describeFault({ id: 'f', kind: 'cut', to: 'a', atMs: 0 }, 'labrpc');
-    expect(text).toBe('cut all requests to a, and the replies to them');
+    expect(text).toBe('cut all calls to a (both request and reply)');
   });
 
   test.each([

@@ -147,11 +147,11 @@ test('a failed property reports one run, which the command replays without the t
     node(folder, join(root, 'cli/faultlab.js'), 'replay', '.faultlab/latest');
 
   expect(text).toMatch(
-    /Counterexample: \[0,10\][^]*c0.put\("k", "10", 0\)[^]*Timeline[^]*a.test.js:8/,
+    /Counterexample: \[0,10\][^]*c0.put\("k", "10", 0\)[^]*what happened[^]*a.test.js:8/,
   );
   expect(text.match(/VIOLATION/g)).toHaveLength(1);
   expect(fs.readdirSync(join(folder, '.faultlab/kv/calls'))).toHaveLength(1);
-  expect(replay()).toMatch(new RegExp(`the test threw[^]*${/digest \w+/.exec(text)![0]}`));
+  expect(replay()).toMatch(new RegExp(`${/digest \w+/.exec(text)![0]}\\n +the test threw`));
 
   const plan = join(folder, '.faultlab/latest/plan.json');
   fs.writeFileSync(plan, fs.readFileSync(plan, 'utf8').replace('10\\",0]', '7\\",0]'));
@@ -180,7 +180,7 @@ test('a run may be abandoned but not forgotten, and false gets a report', async 
       test('forgotten', () => void check(() => true));`,
   });
   const text = node(folder, VITEST, 'run', '--reporter', 'verbose');
-  const [report] = /ClusterFailed: VIOLATION[^]*?digest.*\n/.exec(text)!;
+  const [report] = /ClusterFailed: VIOLATION[^]*?rerun .*\n( {3}\w+ +npx .*\n)*/.exec(text)!;
 
   expect(text).toMatch(/×.*false[^]*✓.*abandoned[^]*×.*forgotten/);
   await expect(report.replaceAll(/ +# faultlab.*/g, '')).toMatchFileSnapshot(

@@ -23,7 +23,7 @@ test.skipIf(!hasGo)(
     ].reduce((folder, [from, to]) => edited(folder, 'raft1/raft.go', from!, to!), fixedLeader);
     const report = await explained(await open(module, 'raft/basic-agree'));
 
-    expect(report).toMatch(/s0 +Apply \{index:2 command:1000\} +<- s0/);
+    expect(report).toMatch(/s0 +receives Apply \{index:2 command:1000\} from s0/);
     expect(report).toMatch(/> +\d+ \| +s\.applyCh <- /);
   },
 );

@@ -63,6 +63,6 @@ describe.skipIf(!hasGo)("the course's script of lab 1 (skipped without Go)", () 
     const [file] = /text-\d/.exec(JSON.stringify(payload))!;
 
     expect(records.filter(({ text }) => text === 'asking again').length).toBeGreaterThan(100);
-    expect(timelineOf(report)).toMatch(new RegExp(`Ask.*${file}.*${crash.node}`));
+    expect(timelineOf(report)).toMatch(new RegExp(`Ask .*from ${crash.node}: .*${file}`));
   });
 });

@@ -14,10 +14,10 @@ function explain(calls: readonly string[]): string {
 }
 
 test.each([
-  [['acquire a', 'acquire b'], 'b acquired lock "l" while a still held it'],
-  [['acquire a', 'acquire a'], 'a acquired lock "l" while it still held it'],
-  [['acquire a', 'release b'], 'b released lock "l" while a held it'],
-  [['acquire a', 'release a', 'release a'], 'a released lock "l", which was not held'],
+  [['acquire a', 'acquire b'], 'client b acquired lock "l" while client a still held it'],
+  [['acquire a', 'acquire a'], 'client a acquired lock "l" while it still held it'],
+  [['acquire a', 'release b'], 'client b released lock "l" while client a held it'],
+  [['acquire a', 'release a', 'release a'], 'client a released lock "l", which was not held'],
 ])('%j is explained as: %s', (calls, expected) => {
   expect(explain(calls)).toBe(expected);
 });

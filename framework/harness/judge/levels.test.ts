@@ -52,7 +52,7 @@ describe('consistent', () => {
     });
     expect(await runWith(linearizable(registerModel), calls)).toMatchObject({
       verdict: 'violation',
-      note: 'The strongest level that holds is sequential.',
+      note: 'The history still has a weaker kind of consistency: sequential.',
     });
   });
 

@@ -10,7 +10,7 @@ test.each<Partial<Scenario>>([{ lab: 2 }, { contract: { exports: [], isVariant: 
     const gaps = (code?: string): unknown =>
       new PassEvidence().gaps({ ...scenario, ...change }, code, false);
 
-    expect(gaps('lock.ts')).toEqual({ unchecked: ['lock.ts, which this scenario does not run'] });
+    expect(gaps('lock.ts')).toEqual({ unchecked: ['lock.ts, which own does not run'] });
     expect(gaps()).toEqual({ unchecked: [] });
   },
 );

@@ -313,8 +313,7 @@ test('optional outages go although the nodes then tick more, and premises are na
       .map(stripVTControlCharacters)
       .join('\n'),
   ).toMatchInlineSnapshot(`
-    "  network profile: lab-steady
-    Remaining faults:
+    "Remaining faults:
       p             1-500 ms  pause s (premise)
     Skipped steps:
       scripted crash 1

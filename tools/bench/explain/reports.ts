@@ -56,7 +56,10 @@ export function placesIn(report: readonly string[]): string[] {
  */
 export function firstFinding(report: readonly string[]): string {
   const paragraphs = report.join('\n').split('\n\n');
-  const [finding = ''] = paragraphs.slice(1, -1).filter((one) => !one.startsWith('   Timeline'));
+  const timeline = paragraphs.findIndex((one) => /^ +time +event +node /m.test(one));
+  const [finding = ''] = paragraphs
+    .slice(1, timeline)
+    .filter((one) => !/^ {3}This is (a shrunk|the original) run/.test(one));
   const [sentence] = finding.split(/\n {3}[> ] +\d+ \||\n {5}at |(?<=\.)\n {3}\S+:\d+/);
   return sentence!.replace(/\s+/g, ' ').replace(/\d+\.\d+ s/g, 'T');
 }

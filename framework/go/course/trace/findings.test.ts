@@ -123,7 +123,7 @@ test("a killed server's RPCs are in the timeline if they are delivered", async (
   const result = { verdict: 'violation' } as RunResult;
 
   expect(failureTimeline({ result, trace }).lines.slice(1)).toMatchObject([
-    { nodes: ['s1'], text: 'AppendEntries {term:8}', cause: 's0 (sent after its crash)' },
+    { nodes: ['s1'], text: 'receives AppendEntries {term:8} from s0 (sent after its crash)' },
   ]);
 });
 
