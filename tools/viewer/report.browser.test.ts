@@ -81,7 +81,7 @@ describePages('the page of a failure', (pages) => {
 
     expect(await page.locator('.source').count()).toBe(0);
     const text = await page.locator('body').innerText();
-    const [, plan] = /code of this run: npx faultlab view (\S+\/\d+\/plan\.json)/.exec(text)!;
+    const [, plan] = /no source code.*npx faultlab view (\S+\/\d+\/plan\.json)/.exec(text)!;
     expect(await (await view(cwd, ` ${plan}`)).locator('.source').count()).toBe(1);
   });
 

@@ -62,13 +62,6 @@ interface ViewedRun {
   readonly local?: { readonly title: string; readonly data: Uint8Array } | undefined;
 }
 
-interface PageParts {
-  readonly ownViews?: readonly View[];
-  /** The run from which the shown one was shrunk, and the file with its plan. */
-  readonly original?: PageReport;
-  readonly originalPlan?: string;
-}
-
 /** Maximum number of trace records for which a page offers to rerun the simulation. */
 const MAX_LIVE_RECORDS = 500_000;
 
@@ -124,13 +117,7 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     if (shown === undefined || interrupted.aborted) return ExitCode.interrupted;
     if (original !== undefined) {
       const plan = withoutLatest(shrunk === undefined ? join(what, UNSHRUNK) : file!);
-      page = pageOf(shown, [], {
-        original: {
-          ...original,
-          invariant: shown.invariant && invariantCode(runs.info, original.result),
-        },
-        originalPlan: plan,
-      });
+      page = pageOf(shown, [], { original: originalOf(shown, original, plan, runs) });
     } else page = drift === undefined ? pageOf(shown) : driftedPage(shown, file, drift.text);
   } finally {
     await runs.close();
@@ -152,6 +139,14 @@ async function otherRun(
   if (failureKey(report.result) === failureKey(saved.result)) return report;
   process.stderr.write(`${file} no longer fails in the same way. The page leaves it out.\n`);
   return undefined;
+}
+
+/** Prepares the original of a shrunk run, which gets a command in place of its source code. */
+function originalOf(shrunk: PageReport, run: JobReport, plan: string, { info }: Runs): PageReport {
+  const reason = `only the shrunk run was recorded. Run "npx faultlab view ${quoted(plan)}" to see it`;
+  const hasSource = (shrunk.recording?.events.length ?? 0) > 0;
+  const invariant = shrunk.invariant && invariantCode(info, run.result);
+  return { ...(hasSource ? withoutRecording(run, reason) : run), invariant };
 }
 
 /** Adds the code that a page shows, unless `--no-source` is given. Undefined if interrupted. */
@@ -232,7 +227,7 @@ function writePage({ html, report }: ViewedRun, out: string, options: ViewComman
 function pageOf(
   report: PageReport,
   remarks: readonly string[] = [],
-  { ownViews, original, originalPlan }: PageParts = {},
+  { ownViews, original }: { ownViews?: readonly View[]; original?: PageReport } = {},
 ): ViewedRun {
   const { scenario, seed, verdict } = report.result;
   const { length } = report.trace.numbers.event;
@@ -246,17 +241,12 @@ function pageOf(
   const obstacle = ownViews === undefined ? obstacleToChanges(report, remarks) : COURSE_TEST;
   const again = obstacle === undefined ? specOfPlan(registry, report.plan!) : undefined;
   const isLocal = obstacle === undefined && hasUserCode(report.plan!);
-  const sourceRemark =
-    'Only the shrunk run has its source code on this page. To see the code of this run: ' +
-    `npx faultlab view ${quoted(originalPlan ?? '')}`;
-  const ofOriginal = (report.recording?.events.length ?? 0) > 0 ? [sourceRemark] : [];
   const data = runPage(report, views, remarks, {
     whyReadOnly: isLocal ? NEEDS_SERVER : obstacle,
     version: original && 'shrunk',
     shrinking: original && shrinkingOf(report, original),
     original:
-      original &&
-      runPage(original, views, ofOriginal, { version: 'original', whyReadOnly: ONLY_SHRUNK }),
+      original && runPage(original, views, [], { version: 'original', whyReadOnly: ONLY_SHRUNK }),
   });
   return {
     html: htmlPage(title, data, { again }),
