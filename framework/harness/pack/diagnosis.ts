@@ -18,7 +18,7 @@ export interface Diagnosis {
  * - `write`: the node's last write, up to that event, of a name that matches `field`.
  * - `assignment`: the first assignment to such a name in the event itself.
  * - `reaction`: the assignment with which a call continued after it had tested such a name, or else
- *   that test.
+ *   that call's last test.
  * - `call`: the last statement of the event whose text matches `code`.
  *
  * The roles `decision`, `wait` and `caller` mark no step, because they could only guess one.

@@ -98,21 +98,23 @@ function chooseStep(
   }
   const test = steps.find(({ site, reads }) => site.kind === 'condition' && reads.some(isOfField));
   if (test === undefined) return undefined;
-  const step = assignmentAfter(steps.slice(steps.indexOf(test)));
-  return step === undefined
-    ? [test, `tested ${test.reads.find(isOfField)!.name}`]
-    : [step, writeText(step.writes[0]!)];
+  const reaction = reactionTo(steps.slice(steps.indexOf(test)));
+  const assignment = reaction.find(
+    ({ site, writes }) => site.kind === 'assignment' && writes.length > 0,
+  );
+  if (assignment !== undefined) return [assignment, writeText(assignment.writes[0]!)];
+  return [reaction.findLast(({ site }) => site.kind === 'condition')!, 'made the last test'];
 }
 
-/** Returns the next assignment of the first step's call or its callees, before that call loops. */
-function assignmentAfter([test, ...later]: readonly LocatedStep[]): LocatedStep | undefined {
-  const ids = new Set([test!.parent, test!.id]);
+/** Returns the steps of the first step's call and of its callees, until that call loops or sends. */
+function reactionTo([test, ...later]: readonly LocatedStep[]): LocatedStep[] {
+  const [reaction, ids] = [[test!], new Set([test!.parent, test!.id])];
   for (const step of later) {
     if (!ids.has(step.parent)) continue;
     const isLoop = step.parent === test!.parent && step.site.line < test!.site.line;
     if (isLoop || step.site.awaits === 'reply') break;
-    if (step.site.kind === 'assignment' && step.writes.length > 0) return step;
     ids.add(step.id);
+    reaction.push(step);
   }
-  return undefined;
+  return reaction;
 }
