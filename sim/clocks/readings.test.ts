@@ -2,6 +2,8 @@ import { expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World } from '../world.ts';
 
+const SLEEPS_MS = [0.1, 4, 33.3333, 1000];
+
 test.each([
   ['monotonic', 0],
   ['monotonic', 9000],
@@ -12,7 +14,7 @@ test.each([
   const excessMs: number[] = [];
   const { clock } = world.addNode('a', async (env) => {
     for (let i = 0; i < 100; i++) {
-      const [since, ms] = [env[read](), [0.1, 4, 33.3333, 1000][i % 4]!];
+      const [since, ms] = [env[read](), SLEEPS_MS[i % 4]!];
       await env.sleep(ms);
       excessMs.push(env[read]() - since - ms, env[read]() - (since + ms));
     }
@@ -22,6 +24,8 @@ test.each([
 
   expect(excessMs).toHaveLength(200);
   expect(excessMs.filter((ms) => ms < 0 || ms > 0.002)).toEqual([]);
+  // A slow clock needs more true time for the same sleeps.
+  expect(world.now() * (1 - ppm / 1e6)).toBeCloseTo(25 * SLEEPS_MS.reduce((a, b) => a + b), 0);
 });
 
 test('the interval of a perfect clock contains a corrected reading', async () => {

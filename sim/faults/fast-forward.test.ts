@@ -14,6 +14,11 @@ const STYLES: Record<string, (env: Env) => Promise<void>> = {
   async 'polls the wall clock'(env) {
     for (const end = env.now() + 300; env.now() < end;) await env.sleep(10);
   },
+  async 'wakes another task'(env) {
+    const channel = env.channel<number>(1);
+    env.setTimer(300, () => void channel.send(1));
+    await channel.receive();
+  },
   async 'sleeps again after a heartbeat'(env) {
     await env.sleep(150);
     await env.sleep(150);

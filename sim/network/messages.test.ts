@@ -72,6 +72,20 @@ describe('an override', () => {
     ]);
   });
 
+  test.each(['the plan', 'an interceptor'])(
+    'of %s counts as a fault until it arrives',
+    async (by) => {
+      const fate = { delayUs: 70_000 };
+      const overrides = [{ link: 'a>b', type: 'late', n: 0, fate, untilHeal: true }];
+      const world = makeWorld(by === 'the plan' ? { overrides } : {});
+      if (by !== 'the plan') world.network.interceptor = () => fate;
+      world.addNode('a', (env) => env.send('b', 'late', {}));
+      world.addNode('b', (env) => env.receive({ late: () => {} }));
+      await world.run();
+      expect([world.now(), world.network.forcedUntilUs]).toEqual([70, 70_000]);
+    },
+  );
+
   test('never reduces a latency to zero', async () => {
     const after = await arrivals([{ ...target, fate: { delayUs: 0 } }]);
     expect(after.seen[0]).toEqual({ n: 3, type: 'a', from: 'c1', ms: 0.001 });

@@ -110,6 +110,22 @@ describe('after a crash', () => {
     ]);
   });
 
+  test('only data that an earlier process has left unsynced is a hidden loss', async () => {
+    const end = { id: 'end', kind: 'terminate', node: 'n', graceMs: 0 } as const;
+    const faults = [{ ...end, atMs: 1, untilMs: 2 }];
+    const world = new World(1, { host: nodeHost(), plan: { disk: 'lossy', faults } });
+    const isHidden: boolean[] = [];
+    world.addNode('n', ({ disk, incarnation }) => {
+      disk.write(`file${incarnation}`, 'x');
+      isHidden.push(world.disk('n').hidesLoss('n'));
+      if (incarnation === 1) return;
+      disk.fsyncSync('file1');
+      isHidden.push(world.disk('n').hidesLoss('n'));
+    });
+    await world.run();
+    expect(isHidden).toEqual([false, true, false]);
+  });
+
   test('a message in flight outlives its sender', async () => {
     const world = makeWorld();
     const seen: unknown[] = [];
