@@ -43,6 +43,12 @@ test('an entry that was already processed is not replaced', () => {
   expect(contents(set)).toEqual(['5:101', '5:1']);
 });
 
+test('renumbering replaces the states, and merges the configurations that become equal', () => {
+  const set = setOf([5, 0b01], [6, 0b10], [7, 0b01]);
+  set.renumber((state) => state % 2, new Int32Array(1));
+  expect(contents(set)).toEqual(['1:1', '0:10']);
+});
+
 test('the set holds many configurations, and can be reused after a reset', () => {
   const set = new ConfigurationSet();
   for (let round = 0; round < 3; round++) {
