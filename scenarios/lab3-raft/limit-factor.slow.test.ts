@@ -28,3 +28,21 @@ test.each(['raft/re-election', 'raft/basic-agree', 'raft/log-shapes'])(
     expect([await verdictWith(1), await verdictWith(5)]).toEqual(['violation', 'pass']);
   },
 );
+
+test.each([
+  [20_000, 'pass'],
+  [40_000, 'violation'],
+])(
+  'a Raft that applies a command after %i ms gets a %s from a wait of 31 s',
+  async (ms, verdict) => {
+    const lateRaft: MakeRaft = (env, peers, me, persister, apply) =>
+      closedRaft(makeRaft)(env, peers, me, persister, (...args) => {
+        env.setTimer(ms, () => void apply(...args));
+      });
+    const scenario = new Registry([lab3]).scenario('raft/concurrent-starts');
+
+    const { result } = await runScenario(scenario, 1, { layers: { makeRaft: lateRaft } });
+
+    expect(result.verdict).toBe(verdict);
+  },
+);

@@ -67,6 +67,32 @@ test.each([
   expect(result).toMatchObject(expected);
 });
 
+test.each([
+  ['rsm/basic', 'which had been applied before the call'],
+  ['rsm/concurrent', 'which another call had already returned'],
+])('an RSM that executes equal requests only once fails %s', async (name, reason) => {
+  const makeRsm: MakeRsm = (env, host, machine) => {
+    const rsm = reference(env, host, machine);
+    const results = new Map<string, Promise<SubmitResult>>();
+    return {
+      handlers: rsm.handlers,
+      getState: () => rsm.getState(),
+      submit(request) {
+        if (!rsm.getState().isLeader) return rsm.submit(request);
+        const key = JSON.stringify(request);
+        if (!results.has(key)) results.set(key, rsm.submit(request));
+        return results.get(key)!;
+      },
+    };
+  };
+  const scenario = new Registry(packs).scenario(name);
+  const { result } = await runScenario(scenario, 1, { layers: { makeRsm } });
+  expect(result).toMatchObject({
+    checkTitle: 'equal requests get separate results',
+    reason: expect.stringContaining(reason),
+  });
+});
+
 test('an RSM that gives doOp no index passes, with skipped checks', async () => {
   const makeRsm: MakeRsm = (env, host, machine) =>
     reference(env, host, { ...machine, doOp: (request) => machine.doOp(request) });
