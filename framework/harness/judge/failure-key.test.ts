@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isSameFailure, type FailureIdentity } from './failure-key.ts';
+import { identityOfFinding, isSameFailure, type FailureIdentity } from './failure-key.ts';
 
 function crash(signature: string, ...places: string[]): FailureIdentity {
   const stack = places.map((place) => `    at f (${place})`).join('\n');
@@ -14,4 +14,12 @@ test.each([
   const saved = crash('old words', before, 'raft.ts:5:1');
   expect(isSameFailure(saved, crash('new words', now, 'raft.ts:5:1'))).toBe(true);
   expect(isSameFailure(saved, crash('new words', now, 'raft.ts:6:1'))).toBe(false);
+});
+
+test.each([
+  ["a user's", undefined, 'rule 2'],
+  ['a built-in', true, 'rule #'],
+])('the kind "rule 2" of %s scenario, with isBuiltIn %s, is "%s"', (_, isBuiltIn, failureKind) => {
+  const finding = { verdict: 'violation', check: 'rules', message: '', kind: 'rule 2' } as const;
+  expect(identityOfFinding(finding, { isBuiltIn })).toMatchObject({ failureKind });
 });

@@ -103,6 +103,23 @@ describe('the check of linearizability', () => {
     expect(exitCodeOf(result)).toBe(2);
   });
 
+  test.each([
+    ['result', 'violation', (_: unknown, output: unknown) => output === 'nonsense'],
+    ['input', 'crash', () => true],
+  ])('a model that throws for an invalid %s gives a %s', async (_, verdict, isInvalid) => {
+    const model: typeof orders = {
+      ...orders,
+      validate: (input, output) => (isInvalid(input, output) ? 'not a word' : undefined),
+      step(state, input, output) {
+        if (output === 'nonsense') throw new TypeError('cannot read it');
+        return orders.step(state, input, output);
+      },
+    };
+    const outcome = await judged('a', 'nonsense', {}, model).catch(() => ({ verdict: 'crash' }));
+
+    expect(outcome.verdict).toBe(verdict);
+  });
+
   test('a scenario can adjust operations before they are checked', async () => {
     const reading: LinearizableOptions<{ op: string; value: string }, string>['reading'] =
       ({ history }) =>
