@@ -44,6 +44,23 @@ test.skipIf(!hasGo || solutions === undefined)(
   },
 );
 
+test.skipIf(!hasGo || solutions === undefined)(
+  'a stall is diagnosed from the decoded RPCs, with the code of both servers',
+  async () => {
+    const right = path.join(solutions!, 'right');
+    const module = [
+      ['if args.PrevIndex > rf.last() {', 'if args.PrevIndex > 0 {'],
+      ['+1)\n\treturn true', '+1)\n\treturn false'],
+    ].reduce((folder, [from, to]) => edited(folder, 'raft1/raft.go', from!, to!), right);
+    const report = await explained(await open(module, 'raft/basic-agree'));
+
+    expect(report).toMatch(/has rejected \d+ AppendEntries from leader/);
+    expect(report).toMatch(
+      /nextIndex after the rejection[^]*AppendEntries.*produced the rejection/,
+    );
+  },
+);
+
 test.skipIf(!hasGo)('lab 1 rejects what needs a disk for each worker', async () => {
   const module = path.join(import.meta.dirname, '../testing/one-worker');
   const experiment = parseExperiment({ diskError: 'w0=20%' }, '--');

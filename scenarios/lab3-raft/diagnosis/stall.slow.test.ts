@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { Diagnosis } from '../../../framework/harness/pack/diagnosis.ts';
 import type { Subject, TraceRecord } from '../../../sim/index.ts';
 import { diagnoseRaftStall } from './stall.ts';
 
@@ -18,11 +19,11 @@ function rpc(from: string, to: string, label: string, args: object, reply?: obje
 }
 
 /** Diagnoses some rounds that are 300 ms apart. */
-function diagnose(
+function diagnosisOf(
   round: (n: number) => Untimed[][],
   subject?: Subject,
   rounds: number = 10,
-): string | undefined {
+): Diagnosis | undefined {
   const records = Array.from({ length: rounds }, (_, n) =>
     round(n)
       .flat()
@@ -31,8 +32,11 @@ function diagnose(
   return diagnoseRaftStall(
     records.flat().map((one, i) => ({ ...one, event: i, cause: i })),
     subject,
-  )?.finding;
+  );
 }
+
+const diagnose = (...args: Parameters<typeof diagnosisOf>): string | undefined =>
+  diagnosisOf(...args)?.finding;
 
 const append = (to: string, success?: boolean, prevLogIndex = 4, term = 1): Untimed[] =>
   rpc(
@@ -138,6 +142,15 @@ test('summarizes failing elections, and names a server that only refuses', () =>
     'there were 10 elections. Candidates: s0 (5), s1 (5). Refusals: s0 (5), s1 (5), s2 (10). ' +
       's2 only refused votes',
   );
+});
+
+test.each<[string, (n: number) => Untimed[][]]>([
+  ['routine refusals', (n) => [vote(`s${n % 3}`, `s${(n + 1) % 3}`, n, false)]],
+  ['late heartbeats', (n) => [n % 2 === 0 ? append('s1', true, 4, n) : vote('s1', 's2', n, false)]],
+  ['a silent leader', (n) => [append('s1', true), n < 2 ? append('s2', true) : []]],
+])('has a sentence on %s, but marks no line', (_, round) => {
+  const { finding, pointers = [], messages = [] } = diagnosisOf(round) ?? {};
+  expect([typeof finding, pointers, messages]).toEqual(['string', [], []]);
 });
 
 test('tells a slow group from a stuck one', () => {

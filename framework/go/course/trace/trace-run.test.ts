@@ -57,6 +57,19 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tracing', { timeout: 30
     expect(facts).toMatchObject({ isCrash: true, starts: [{ remark: 'ended the process' }] });
   });
 
+  test('marks the line of the stack, even if it has no step of its own', async () => {
+    const module = edited(
+      tracedModule(),
+      RAFT,
+      'reply.Ok = true',
+      'reply.Ok = true\nrf.mu.Unlock()\nrf.mu.Unlock()',
+    );
+    const { facts, outcome } = await traceFirstTest(module, true);
+    const { line } = outcome!.stack.find(({ file }) => file === RAFT)!;
+
+    expect(facts.starts).toMatchObject([{ line, remark: 'ended the process' }]);
+  });
+
   test('names the clerks of an outline in the order of their first calls', async () => {
     const clerk = `type Clerk struct{ name string }
 func (ck *Clerk) Get() { os.Stdout.WriteString(ck.name + "\\n") }`;
