@@ -50,7 +50,7 @@ async function codeFor(test: SavedTestRun, question: CodeQuestion): Promise<Reco
   if (typeof again === 'object') return again;
   warn(
     'This answer has only the code that was saved, which omits a part of the test. ' +
-      `The rest cannot be recorded, because ${again}. To repeat the test:\n${result.repro}`,
+      `The rest cannot be recorded: ${again}.`,
   );
   return recording;
 }

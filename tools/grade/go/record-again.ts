@@ -21,7 +21,7 @@ export async function recordAgain(
 ): Promise<Recording | string | undefined> {
   const { code, traced, folder, test: name, seed } = origin;
   if (code === undefined || traced === undefined)
-    return 'an earlier version of Faultlab has saved this test';
+    return 'an earlier version of Faultlab has saved the test, so run it again';
   if (!existsSync(code.root)) return `${code.root} does not exist`;
   if (hasChanged(code)) return 'your code has changed';
   let tracer: RunTracer | undefined;
