@@ -162,7 +162,7 @@ test.each([
   expect(result.activity).toMatchObject({ removals: 1, 'rejected changes': 1 });
 });
 
-test('rules that were written before `leaseStart` and `leaseLength` existed still run', async () => {
+test('rules that were written before the optional rules of leases still run', async () => {
   const { leaseStart: _, leaseLength: __, ...earlier } = extensionRules;
   // Only a plain object is completed with the reference's rules.
   const layers = { rules: Object.assign(Object.create(null) as object, earlier) };
