@@ -4,7 +4,7 @@ import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
 import { defaultReporter } from './default.ts';
 import { ProgressLine } from '../terminal/progress.ts';
 
-beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));
+beforeEach(() => void vi.useFakeTimers({ toFake: ['performance', 'setTimeout'] }));
 afterEach(() => {
   vi.useRealTimers();
   vi.restoreAllMocks();
@@ -21,4 +21,16 @@ test('the rate and the remaining time ignore resumed results', () => {
   reporter.onRun?.(pass, { done: 90, failures: 3 });
 
   expect(shown.mock.lastCall?.[0]).toContain('a  90 of 100 seeds, 5/s, 2 s left, 3 failures');
+});
+
+test("a log gets the command of a sweep's first failure while the sweep continues", () => {
+  process.stderr.isTTY = false;
+  vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  const logged = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const repro = 'npx faultlab run a --seed 7';
+  const failure = { seed: '7', verdict: 'violation', expected: 'pass', events: 9, repro };
+  defaultReporter().onFirstFailure?.(failure as RunResult);
+  vi.advanceTimersByTime(5000);
+
+  expect(logged).toHaveBeenCalledWith(`running: the sweep, after the failure of ${repro}\n`);
 });
