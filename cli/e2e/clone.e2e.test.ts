@@ -88,7 +88,7 @@ test("a known bug's report shows a lab's code only on request", async () => {
   expect((await faultlab('replay --more')).out).not.toMatch(SOURCE_LINE);
 
   // The event's number is that of the shrunk run.
-  const [, event] = /#(\d+) +\* s\d +get/.exec(out)!;
+  const [, event] = /(\d+) +\* s\d +receives get/.exec(out)!;
   expect((await faultlab(`replay --event ${event}`)).out).toContain('readLocally');
   const [, folder] = /faultlab view (\S+)/.exec(out)!;
   const original = await faultlab(`replay ${folder} --field commitIndex`);
@@ -182,7 +182,9 @@ test("the README's exercise shrinks a seed to one fault, and shows source lines"
   expect(fs.readFileSync(packageFile('README.md'), 'utf8')).toContain(`\`npx faultlab ${line}\``);
   const { code, out } = await faultlab(`${line} --jobs 1`);
   expect(code).toBe(1);
-  expect(out).toMatch(/seed \d[^]* 1 planned fault instead of[^]*raft\/core\/election\.ts:/);
+  expect(out).toMatch(
+    /seed \d[^]*\s1\s+of\s+the\s+\d+\s+\w+\s+faults[^]*raft\/core\/election\.ts:/,
+  );
 });
 
 test.each(['mapreduce', 'shardkv'])('the edit in the README of %s is caught', async (lab) => {

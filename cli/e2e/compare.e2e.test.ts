@@ -35,7 +35,7 @@ test('--measure chooses numbers of the CSV file, and lists them after a typo', a
   await faultlab(`${SWEEP} --crash boss --reporter html=a.html`);
 
   expect(out).toMatch(
-    /1 server in total, clients=5[^]*bytes saved\n.*\n {2}lent-é.json .* 21 +[1-9]\d+$/m,
+    /1 server in total, clients=5[^]*bytes written\n.*\n {2}lent-é.json .* 21 +[1-9]\d+$/m,
   );
   expect(csv).toMatch(/^\uFEFFscenario,.*,command,lossValue,.*,bytesSent,.*\r\n.*,0\.05,/);
   expect([typo.code, typo.err]).toEqual([64, expect.stringMatching(/"bytes".*bytesSent/)]);

@@ -63,7 +63,8 @@ const LEAKS: readonly (readonly [command: string, source: string, said: string])
   [
     'run kv/chaos --impl date.ts --strict',
     inServer('const at = Date.now();'),
-    `CRASH kv/chaos seed 1 leak node server#1 used Date.now() at T, which differs from run to run;
+    `CRASH kv/chaos seed 1 leak digest DIGEST
+    node server#1 used Date.now() at T, which differs from run to run;
      use env.now() instead ... at put (date.ts:5:21)`,
   ],
   [
@@ -75,14 +76,16 @@ const LEAKS: readonly (readonly [command: string, source: string, said: string])
   [
     'run kv/chaos --impl promise.ts --strict',
     inServer("await crypto.subtle.digest('SHA-256', new TextEncoder().encode(args.key));"),
-    `CRASH kv/chaos seed 1 leak server#1 called env.disk.save at T outside of any event: it
+    `CRASH kv/chaos seed 1 leak digest DIGEST
+    server#1 called env.disk.save at T outside of any event: it
      awaited something that is not the simulator's (a timer, a file or a promise of the host) ... at
      put (promise.ts:6:21)`,
   ],
   [
     'run kv/chaos --impl stray.ts',
     inServer("void env.sleep(1).then(() => Promise.reject(new Error('out of luck')));"),
-    `CRASH kv/chaos seed 1 unhandled rejection out of luck at stray.ts:5:49 ...
+    `CRASH kv/chaos seed 1 unhandled rejection digest DIGEST
+    out of luck at stray.ts:5:49 ...
      detected on server at T`,
   ],
   [
@@ -90,14 +93,16 @@ const LEAKS: readonly (readonly [command: string, source: string, said: string])
     inSetup(`let server;
       t.addNode('server', (env) => void (server = env));
       t.addNode('client', (env) => void env.setTimer(5, () => server.disk.save('x', '1')));`),
-    `CRASH leak seed 1 leak server#1 called env.disk.save at T in an event of node client: nodes
+    `CRASH leak seed 1 leak digest DIGEST
+    server#1 called env.disk.save at T in an event of node client: nodes
      must share nothing but messages`,
   ],
   [
     'run undead.scenario.ts',
     inSetup(`let first;
       t.addNode('server', (env) => void (first ??= env).log('started'));`),
-    `CRASH leak seed 1 leak server#1 called env.log at T after its crash: do not keep using the env
+    `CRASH leak seed 1 leak digest DIGEST
+    server#1 called env.log at T after its crash: do not keep using the env
      of a crashed node`,
   ],
   [
@@ -107,7 +112,8 @@ const LEAKS: readonly (readonly [command: string, source: string, said: string])
         const args = { n: 0 };
         for (; args.n < 3; args.n++) void env.call('server', 'add', args);
       });`),
-    `CRASH leak seed 1 leak client#1 changed what it had sent before it arrived (add #2 to server):
+    `CRASH leak seed 1 leak digest DIGEST
+    client#1 changed what it had sent before it arrived (add #2 to server):
      send a copy, or do not touch it again`,
   ],
   [
@@ -115,7 +121,8 @@ const LEAKS: readonly (readonly [command: string, source: string, said: string])
     inSetup(`const program = (env) => env.serve({ ping: async () => 'pong' });
       t.addNode('server', program, { isSynchronous: true });
       t.addNode('client', (env) => void env.call('server', 'ping', {}));`),
-    `CRASH leak seed 1 leak server#1 is declared synchronous, but left a promise or a microtask
+    `CRASH leak seed 1 leak digest DIGEST
+    server#1 is declared synchronous, but left a promise or a microtask
      behind at T: nobody waits for it; use callbacks, or drop isSynchronous`,
   ],
   [

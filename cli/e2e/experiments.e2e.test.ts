@@ -43,11 +43,11 @@ test('a headline with a file of faults has all options, and its path from any fo
   expect(again.out).toContain(`pass  ${options} ${realpathSync(join(cwd, 'loss.json'))}  seed 1`);
 });
 
-test('a sweep that is short of space still says what it has checked, before the rest', async () => {
+test('a sweep says what it has checked, before the rest', async () => {
   const { out } = await faultlab('sweep kv --time 3s --loss 20% --crash random --count 2 --jobs 1');
 
   expect(out).toMatch(
-    /^pass .*\n {2}checked: the history is linearizable.*\n {2}progress[^]*service/,
+    /^pass .*\n {2}checked +the history is linearizable.*\n {2}progress[^]*service/,
   );
 });
 

@@ -90,7 +90,8 @@ test.each(['sweep raft/chaos-5 --bug R51 --count 1', 'grade ticket.ts --lab 2 --
         seed: string;
       };
 
-    expect(out).toMatch(/This is a shrunk run[^]*what happened[^]*npx faultlab run .*--seed 1/);
+    expect(out).toMatch(/npx faultlab run .*--seed 1/);
+    expect(out).toMatch(/This is a shrunk run[^]*what happened[^]*replay .*shrunk\.json --event/);
     expect(planOf('shrunk.json').seed).toBe(planOf('plan.json').seed);
     expect(planOf('shrunk.json')).not.toEqual(planOf('plan.json'));
   },
@@ -420,7 +421,7 @@ test("a lock's report shows its return statement, and then its clerk's result", 
     "if ((await this.clerk.put(this.key, this.ticket, version)) !== 'ErrVersion') return;",
   );
 
-  expect(out).toMatch(/in acquire, .*produced the result[^]*clerk\.put .* returns ErrMaybe/);
+  expect(out).toMatch(/in acquire, .*produced the result[^]*clerk\.put .*\s+returns ErrMaybe/);
 });
 
 test("a protocol in the scenario's own file is explained even if it imports a helper", async () => {

@@ -1,5 +1,5 @@
 /** Tests the graded tests that a sweep of a lab runs between its seeds. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -44,13 +44,28 @@ test("a lab's name finds a bug that its chaos misses, and keeps the chaos seeds"
   expect((await linesOf(`${SWEEP} --faults none`)).summary.otherTests).toBeUndefined();
 });
 
-test('the headline and the report name the tests that failed as their commands do', async () => {
+test('the reports name the tests that failed as their commands do', async () => {
   const { out } = await run(SWEEP, { cwd, env: SHRINKING });
   const name = 'TestManyClientsUnreliable';
   const titles = out.match(/(?<=^VIOLATION {2}).*?(?= {2})/gm);
 
-  expect(titles).toEqual(['lock/chaos', `lock/chaos, ${name}`, name]);
+  expect(titles).toEqual([name]);
+  expect(out).toMatch(/^Seed 1 of lock\/chaos has failed[^]*^Further failures.*\n +lock\/chaos: /m);
   expect(out).toContain(`npx faultlab run ${name} --seed 1`);
+});
+
+test("report finds a failed test in the lab's folder, and where 0.19.0 has saved it", async () => {
+  await run(SWEEP, { cwd });
+  const foldersOf = async (): Promise<string[]> =>
+    (await run('report show .faultlab/kv/chaos/sweep.jsonl', { cwd })).out.match(
+      /(?<=npx faultlab view ).*/g,
+    ) ?? [];
+  const [folder = ''] = await foldersOf();
+  expect(folder).toMatch(/^\.faultlab\/kv\/TestManyClientsUnreliable-1$/);
+
+  const earlier = folder.replace('kv/', 'kv/chaos/');
+  renameSync(join(cwd, folder), join(cwd, earlier));
+  expect(await foldersOf()).toContain(earlier);
 });
 
 test('workers, shards and resuming do not change the result', async () => {
@@ -82,7 +97,7 @@ test.each([1, 2])('--bail %i ends at that failure, with any number of workers', 
 test('a failed test is in every report, with a command that repeats it', async () => {
   const files = '--reporter junit=r.xml --reporter html=r.html --csv r.csv';
   const { out } = await run(`${SWEEP} ${files}`, { cwd });
-  const [, runs, command] = /of (\d+) runs failed[^]*?npx faultlab (run .*?) +#/.exec(out)!;
+  const [, command, runs] = /npx faultlab (run .*?) +#[^]*of (\d+) runs failed/.exec(out)!;
   const read = (file: string): string => readFileSync(join(cwd, file), 'utf8');
 
   expect((await run(command!, { cwd })).code).toBe(1);
@@ -96,7 +111,9 @@ test('the first failure is printed while the sweep runs, and Ctrl-C explains it'
   child.stdout!.once('data', () => child.kill('SIGINT'));
   const { code, out } = await done;
 
-  expect(out).toMatch(/^VIOLATION.*\n +failed check[^]*rerun.*\n +The sweep continues[^]*Timeline/);
+  expect(out).toMatch(
+    /^Seed \d+ of \S+ has failed\. The sweep continues[^]*^VIOLATION[^]*what happened[^]*rerun /m,
+  );
   expect(code).toBe(130);
 });
 
@@ -106,18 +123,24 @@ test.each([
 ])('the tests of the lock are skipped in %s', async (file, reason) => {
   const { code, out } = await run(`sweep kv --impl ${file} --count 12`, { cwd });
 
-  expect(out).toMatch(new RegExp(`skipped tests: \\d+ because ${reason}`));
+  expect(out.replaceAll(/\s+/g, ' ')).toMatch(
+    new RegExp(`not run .*\\d+ tests? because ${reason}`),
+  );
   expect(out.trim().split('\n').length).toBeLessThanOrEqual(6);
   expect(code).toBe(0);
 });
 
 test("a sweep of a user's system names the variants that it leaves out", async () => {
   const impl = join(import.meta.dirname, '../../examples/systems/chain-replication.ts');
-  const { out } = await run(['sweep', 'chain-replication', '--count', '1', '--impl', impl], {
-    cwd,
-  });
+  const { out } = await run(
+    ['sweep', 'chain-replication', '--count', '1', '--impl', impl, '--metrics'],
+    {
+      cwd,
+    },
+  );
 
-  expect(out).toMatch(/skipped tests: \d+ because --impl leaves out variants[^]*craq\/chaos/);
+  expect(out).toMatch(/not run [^]*\d+ tests because\s+--impl leaves out variants/);
+  expect(out).toMatch(/^ {2}skipped [^]*craq\/chaos/m);
 });
 
 test('a sweep of our own lab also runs its ungraded scenarios, and names the rest', async () => {

@@ -32,7 +32,7 @@ export default defineScenario({ name: 'desk', description: 'a stall', maxSimMs: 
   t.addClient('client', async (env) => {
     env.spawn('ticker', async function tick() { for (;;) await env.sleep(500); });
     for (const row of [1, 11, 12]) {
-      const args = { note: 'long '.repeat(50), seat: JSON.stringify({ row }), row };
+      const args = { note: 'long '.repeat(500), seat: JSON.stringify({ row }), row };
       while ((await env.call('desk', 'book', args)).err !== 'OK') await env.sleep(50);
     }
   });
@@ -148,7 +148,7 @@ test('a stall says how to list the changes of a field', async () => {
 
   expect(out).not.toContain('tick was called');
   expect((await faultlab(`${question} --field isBusy`)).out).toMatch(
-    /desk\.ts:8 .*\n.* desk +#seats\[0\]\.isBusy: false -> true +<- book .*client.*\n$/,
+    /desk\.ts:8 .*\n.* desk +receives book .*client: #seats\[0\]\.isBusy false -> true.*\n$/,
   );
 });
 
@@ -190,7 +190,7 @@ test('--grep finds a whole number, and keeps it in an abbreviated value', async 
   const { out } = await faultlab('replay desk.ts --grep row:1');
 
   expect(new Set(out.match(/row:\d+/g))).toEqual(new Set(['row:1']));
-  expect(out).toMatch(/book \{.*row:1\b/);
+  expect(out).toMatch(/book \{[^]*…[^]*row:1\}/);
 });
 
 test('--event folds a call that changed and decided nothing, unless --more is given', async () => {
@@ -273,7 +273,7 @@ test('below lab 4, an unchanged Raft appears only on request, and no check does'
 test.each([
   ['desk.ts --until 1s', /#seats = \[\{isBusy:true\}\] +\(\S+ s, desk\.ts:8\)/],
   ['desk.ts --field #seats.length', /1 change of #seats\.length[^]*#seats\.length = 1/],
-  ['desk.ts --field seats[row]?.isBusy', /isBusy: false -> true[^]*is about all of seats/],
+  ['desk.ts --field seats[row]?.isBusy', /isBusy false -> true[^]*is about all of seats/],
   ['desk.ts --more --until 0', /^(?![^]*replies ErrBusy)[^]*depends on this code/],
   ['desk.ts --event 1 --node client', /None of these events involves client/],
   ['desk.ts --field isBuzy', /no node sets a field "isBuzy" in this run; similar names: isBusy/],

@@ -32,7 +32,7 @@ const outputOf = async (line: string): Promise<string> => (await run(line, { cwd
 
 test("a reply has a line if it differs from its operation's result", async () => {
   expect(await outputOf('replay door.ts --more')).toMatch(
-    /open 8 returns ErrCode[^]*returns inside/,
+    /open 8 from guest: replies ErrCode[^]*returns inside/,
   );
 });
 
@@ -45,7 +45,7 @@ test('--field accepts the path of a file as a timeline prints it', async () => {
     /disk a\.log.*(?= = 1)/.exec(await outputOf('replay door.ts --more')) ?? [];
   const { out } = await run(['replay', 'door.ts', '--field', printed], { cwd });
 
-  expect(out).toContain(`guest  ${printed} = 1`);
+  expect(out).toContain(`guest  a timer fires: ${printed} = 1`);
 });
 
 test('a pass describes a fault as a timeline does, with its end', async () => {
@@ -72,19 +72,24 @@ test("the checks' calls of a view are not part of a node's code", async () => {
   expect(out).not.toMatch(/raft-async\.ts:\d+ +(view|getState) /);
 });
 
-test('an error says which of its two messages is that of the shrunk run', async () => {
+test('an error has the message of the shrunk run that the report shows', async () => {
   const fail = 'if (version === 2) throw new Error(`failed at ${this.env.now()}`); $&';
   const source = readFileSync(`${EXAMPLES}kv-async.ts`, 'utf8').replace('this.table.set', fail);
   writeFileSync(path.join(cwd, 'throws.ts'), source);
 
   const { out } = await run('run kv/chaos --impl throws.ts --seed 2', { cwd, env: SHRINKING });
+  const messagesIn = (text: string): unknown => text.match(/(?<=^ {3})failed at .*/gm);
 
-  expect(out).toMatch(/failed at \d[^]*from the original run\. The shrunk run .*\n +failed at \d/);
+  expect(out).toContain('This is a shrunk run');
+  expect(messagesIn(out)).toEqual(messagesIn(await outputOf('run .faultlab/latest/shrunk.json')));
+  expect(messagesIn(out)).not.toEqual(
+    messagesIn(await outputOf('run kv/chaos --impl throws.ts --seed 2')),
+  );
 });
 
 test('a timeline ends with the last operation that the check cites', async () => {
   const { out } = await run('run lock --bug LK5 --seed 1', { cwd, env: SHRINKING });
 
-  expect(out).toMatch(/\* c2 +acquire .*\n +State at .*\n +c1 c2 +l1=held\n/);
+  expect(out).toMatch(/\* c2 +its acquire .*\n\n +State at .*\n +c1 c2 +l1=held\n/);
   expect(out).not.toContain('calls release');
 });

@@ -36,7 +36,7 @@ test.each<[string, Partial<BrokenCase>, RegExp[]]>([
   [
     'a different message is reported',
     { says: /ErrVersion/ },
-    [/^broken: violation, .* while c\d still held it/],
+    [/^broken: violation, .* while client c\d still held it/],
   ],
 ])('%s', async (_title, change, said) => {
   const found = await findDiscrepancies(registry.scenario('lock/chaos'), { ...right, ...change });

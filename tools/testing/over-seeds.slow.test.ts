@@ -74,7 +74,7 @@ describe('a sweep with too little activity fails', () => {
     const seeds = Array.from({ length: 15 }, (_, i) => `${i}1`);
 
     await expect(overSeeds(odd, { seeds })).rejects.toThrow(
-      /^vacuous {2}odd {2}15 seeds;[^]*"nine" happened in no run/,
+      /^vacuous {2}odd {2}15 seeds [^]*"nine" happened in no run/,
     );
     await expect(overSeeds(odd, { seeds: dull })).resolves.toMatchObject({ verdict: 'pass' });
     await expect(overSeeds(odd, { seeds: [...seeds, 9] })).resolves.toBeDefined();

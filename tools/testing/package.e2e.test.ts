@@ -51,6 +51,6 @@ test('the command that a failing test prints replays its saved plan', async () =
 
   expect(status).toBe(1);
   expect(stdout).toContain(`digest ${run.result.digest}`);
-  expect(stdout).toContain('VIOLATION  kv/chaos  seed kept for the shell\n');
+  expect(stdout).toContain('VIOLATION  kv/chaos  seed kept for the shell  digest ');
   expect(stdout).toContain('failed check: "the history is linearizable"');
 });
