@@ -32,7 +32,7 @@ export default defineScenario({ name: 'desk', description: 'a stall', maxSimMs: 
   t.addClient('client', async (env) => {
     env.spawn('ticker', async function tick() { for (;;) await env.sleep(500); });
     for (const row of [1, 11, 12]) {
-      const args = { note: 'long '.repeat(500), seat: JSON.stringify({ row }), row };
+      const args = { note: 'long '.repeat(100), seat: JSON.stringify({ row }), row };
       while ((await env.call('desk', 'book', args)).err !== 'OK') await env.sleep(50);
     }
   });

@@ -27,6 +27,9 @@ export interface GrepAnswer {
 /** A value that contains the text gets at least this many more characters, to show it. */
 const MATCH_ROOM = 40;
 
+/** A longer value is abbreviated in every line, because a line that is cut could lose its match. */
+const MAX_ROOM = 200;
+
 /** @param isComplete true to search a lower layer even if the upper one has the text */
 export function grepRun(run: SearchedRun, query: string, isComplete: boolean): GrepAnswer {
   const isMatch = textMatcher(query);
@@ -42,7 +45,7 @@ export function grepRun(run: SearchedRun, query: string, isComplete: boolean): G
       const whole = searchableText(value);
       if (room === Infinity) return whole;
       const least = isMatch(whole) ? query.length + MATCH_ROOM : 0;
-      return valueText(value, Math.max(room, least), weigh);
+      return valueText(value, Math.max(Math.min(room, MAX_ROOM), least), weigh);
     },
   };
   const all = factsOf(run, past);
