@@ -69,7 +69,7 @@ describePages('the page of a failure', (pages) => {
     expect(await commandOf(page)).toContain('/3-shrunk/original.json');
   });
 
-  test('has the source of only the shrunk run, and names the command for the original', async () => {
+  test('has the source of only the shrunk run, and a command for the original', async () => {
     const cwd = folderWith('examples/raft-async.ts');
     const file = join(cwd, 'raft-async.ts');
     writeFileSync(file, readFileSync(file, 'utf8').replace(' && isUpToDate;', ';'));

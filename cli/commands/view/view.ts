@@ -143,7 +143,8 @@ async function otherRun(
 
 /** Prepares the original of a shrunk run, which gets a command in place of its source code. */
 function originalOf(shrunk: PageReport, run: JobReport, plan: string, { info }: Runs): PageReport {
-  const reason = `only the shrunk run was recorded. Run "npx faultlab view ${quoted(plan)}" to see it`;
+  const command = `npx faultlab view ${quoted(plan)}`;
+  const reason = `only the shrunk run was recorded. Run "${command}" to see it`;
   const hasSource = (shrunk.recording?.events.length ?? 0) > 0;
   const invariant = shrunk.invariant && invariantCode(info, run.result);
   return { ...(hasSource ? withoutRecording(run, reason) : run), invariant };

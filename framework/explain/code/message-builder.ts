@@ -1,6 +1,6 @@
 /** Finds the statement that built a message of the trace. */
 import type { TraceRecord } from '../../../sim/index.ts';
-import type { CitedMessage, MessageId } from '../../harness/record/recording.ts';
+import type { CitedMessage, MessageId } from '../../harness/pack/diagnosis.ts';
 import { captureValue } from '../../harness/value-text.ts';
 import { REPLY } from '../trace/messages.ts';
 import type { CitedStep } from './excerpts.ts';
@@ -47,7 +47,7 @@ function replyBuilder(
   return step && { step, remark: `produced ${name}` };
 }
 
-/** A handler in Go fills in its last parameter. Returns its `return`, or else its last such write. */
+/** Returns the `return` of a handler in Go, or else its last write to the reply's parameter. */
 function endOfGoHandler(graph: DependencyGraph, send: TraceRecord): GraphStep | undefined {
   const method = `.${send.label.slice(0, -REPLY.length)}`;
   const entry = graph

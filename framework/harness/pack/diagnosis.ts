@@ -1,5 +1,5 @@
 /** A pack's explanation of a failure, derived only from its trace. */
-import type { CitedMessage } from '../record/recording.ts';
+import type { TraceRecord } from '../../../sim/index.ts';
 
 /** A protocol's own account of where a run went wrong. */
 export interface Diagnosis {
@@ -11,6 +11,15 @@ export interface Diagnosis {
   readonly pointers?: readonly Pointer[] | undefined;
   /** The messages that the finding is about. The statement that built each is shown. */
   readonly messages?: readonly CitedMessage[] | undefined;
+}
+
+/** The fields of a `send` record that identify its message. */
+export type MessageId = Pick<TraceRecord, 'event' | 'to' | 'label' | 'n'>;
+
+/** A message whose statement an explanation shows. */
+export interface CitedMessage extends MessageId {
+  /** The words for the message in the excerpt's heading, such as `the rejection`. */
+  readonly name: string;
 }
 
 /**

@@ -3,13 +3,12 @@ import type { TraceRecord } from '../../../sim/index.ts';
 import { groupBy } from '../group-by.ts';
 import {
   writeText,
-  type CitedMessage,
   type CodeSite,
   type Dependencies,
   type Recording,
   type Start,
 } from './recording.ts';
-import type { Diagnosis, Pointer } from '../pack/diagnosis.ts';
+import type { CitedMessage, Diagnosis, Pointer } from '../pack/diagnosis.ts';
 
 type LocatedStep = Dependencies & { readonly site: CodeSite };
 
@@ -106,7 +105,7 @@ function chooseStep(
   return [reaction.findLast(({ site }) => site.kind === 'condition')!, 'made the last test'];
 }
 
-/** Returns the steps of the first step's call and of its callees, until that call loops or sends. */
+/** Returns the steps of the first step's call and its callees, until that call loops or sends. */
 function reactionTo([test, ...later]: readonly LocatedStep[]): LocatedStep[] {
   const [reaction, ids] = [[test!], new Set([test!.parent, test!.id])];
   for (const step of later) {

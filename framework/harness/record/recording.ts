@@ -2,8 +2,8 @@
  * What the user's code did in each event of a replay. The format is plain JSON and the same for
  * every language.
  */
-import type { TraceRecord } from '../../../sim/index.ts';
 import type { RunResult } from '../judge/result.ts';
+import type { CitedMessage, MessageId } from '../pack/diagnosis.ts';
 import type { StateLog, StateRequest } from './state-log.ts';
 
 /** Selects the parts of a replay to record. */
@@ -163,18 +163,9 @@ export interface Dependencies {
   readonly results?: readonly string[] | undefined;
 }
 
-/** The fields of a `send` record that identify its message. */
-export type MessageId = Pick<TraceRecord, 'event' | 'to' | 'label' | 'n'>;
-
 /** A message of the trace, and the ID of the step that has sent it. */
 export interface SendingStep extends MessageId {
   readonly step: number;
-}
-
-/** A message whose statement an explanation shows. */
-export interface CitedMessage extends MessageId {
-  /** The words for the message in the excerpt's heading, such as `the rejection`. */
-  readonly name: string;
 }
 
 /** The steps that one node took in one event. */

@@ -1,5 +1,5 @@
 /** Converts the raw records of RPCs to sends, deliveries and losses. */
-import type { MessageId } from '../../../harness/record/recording.ts';
+import type { MessageId } from '../../../harness/pack/diagnosis.ts';
 import { withPaperNames } from '../../wasm/raft-fields/paper-names.ts';
 import { nodeName, studentFrames, type RawRecord } from './raw-trace.ts';
 import { WAKE_US, type Actor, type RecordDetails, type TraceBuilder } from './trace-builder.ts';

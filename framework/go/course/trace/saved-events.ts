@@ -5,7 +5,8 @@
  */
 import { isEvent, type Trace, type TraceRecord } from '../../../../sim/index.ts';
 import { groupBy } from '../../../harness/group-by.ts';
-import type { MessageId, RecordedEvent, SendingStep } from '../../../harness/record/recording.ts';
+import type { RecordedEvent, SendingStep } from '../../../harness/record/recording.ts';
+import type { MessageId } from '../../../harness/pack/diagnosis.ts';
 
 export class SavedEvents {
   private readonly trace: Trace;

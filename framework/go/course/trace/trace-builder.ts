@@ -38,7 +38,7 @@ export class TraceBuilder {
 
   /**
    * Names the actors in advance, because a server gets its name only after it has started.
-   * @param saved the events of an earlier trace of the same run, with which the new ones are matched
+   * @param saved the events of an earlier trace of the run, with which the new ones are matched
    */
   constructor(records: readonly RawRecord[], saved?: SavedEvents) {
     this.saved = saved;
