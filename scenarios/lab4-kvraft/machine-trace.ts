@@ -1,6 +1,8 @@
 /** Tells a trace what a state machine has applied or restored, and what that did to its keys. */
 import type { KvView } from '../../kvsrv/index.ts';
 import type { World } from '../../sim/index.ts';
+import { subjectOfRecords } from '../../framework/harness/judge/subject.ts';
+import { sum } from '../../framework/harness/sum.ts';
 import {
   isUnchanged,
   traceLayerCall,
@@ -8,23 +10,42 @@ import {
 } from '../../framework/harness/record/layer-call.ts';
 
 /** The view of a shard may leave out the values. */
-type Entries = ReadonlyMap<string, { readonly value?: string; readonly version: number }>;
+type Entry = { readonly value?: string; readonly version: number };
+
+/** The keys of a whole server, or a shard with its status. */
+interface Table {
+  readonly entries?: ReadonlyMap<string, Entry> | undefined;
+  readonly status?: string;
+}
 
 /** Says where a service keeps its keys. */
 export interface ServiceData {
-  /** Returns a server's maps of keys, according to its `view()`. A group has one for each shard. */
-  tablesOf(node: string, machine: object): readonly (Entries | undefined)[] | undefined;
+  /** Returns a server's tables, according to its `view()`. A group has one for each shard. */
+  tablesOf(node: string, machine: object): readonly (Table | undefined)[] | undefined;
   /** Default: the service has no shards. */
   readonly shardOf?: (key: string) => number;
 }
 
 /** The data of lab 4, whose state machine has the view. */
 export const UNSHARDED: ServiceData = {
-  tablesOf: (_node, machine) => [(machine as { view?(): KvView }).view?.().entries],
+  tablesOf: (_node, machine) => [(machine as { view?(): KvView }).view?.()],
 };
 
-/** Copies of some entries, by the number of their table. */
-type Reading = Map<number, Map<string, unknown>>;
+/** Copies of some keys, and the size and the status of each table. */
+interface Reading {
+  readonly entries: ReadonlyMap<string, unknown>;
+  readonly tables: readonly { readonly size: number; readonly status: string | undefined }[];
+  /** True if `entries` has all keys. */
+  readonly isWhole: boolean;
+}
+
+/**
+ * If a request has no field `key`, all keys are read around it, unless there are more than this.
+ * A trace would otherwise take time in proportion to the requests times the keys.
+ */
+const KEYS_MAX = 200;
+
+const NO_KEYS: ReadonlyMap<string, Entry> = new Map();
 
 /** Says how a trace shows the calls of a group of replicas. */
 export interface CallTracing {
@@ -60,85 +81,97 @@ export class MachineTrace {
   ): unknown {
     const { log, isRoutine, data } = this.tracing;
     const { key, shard } = (args ?? {}) as { key?: unknown; shard?: unknown };
-    const own = typeof key === 'string' ? key : undefined;
-    const home = own === undefined ? own : this.world.kernel.inspect(() => data.shardOf?.(own));
-    const call = { name: 'applies', args, index, isRoutine };
-    const entry = index === undefined ? undefined : log + index;
-    const place = home === undefined ? undefined : { shard: home };
-    const before = this.read(own);
+    const hasKey = typeof key === 'string';
+    // A request of another form has its key among its strings.
+    const named = hasKey ? [key] : stringsIn(args);
+    const home = hasKey ? this.world.kernel.inspect(() => data.shardOf?.(key)) : undefined;
+    const call = {
+      ...{ name: 'applies', args, index, isRoutine },
+      entry: index === undefined ? undefined : log + index,
+      place: home === undefined ? undefined : { shard: home },
+    };
+    const limit = hasKey ? 0 : shard === undefined ? KEYS_MAX : Infinity;
+    const before = this.read(named, limit);
     try {
       return run();
     } finally {
-      const items = this.itemsSince(before, own, (table) => own !== undefined || table === shard);
-      traceLayerCall(this.world, this.node, () => ({
-        ...call,
-        entry,
-        place,
-        items,
-        result: resultOf(),
-      }));
+      const isOwn = (id: string): boolean =>
+        named.includes(id) || (shard !== undefined && data.shardOf?.(id) === shard);
+      const items = this.world.kernel.inspect(() =>
+        this.itemsSince(before, named, !hasKey)?.filter(
+          (item) =>
+            !isUnchanged(item) ||
+            (item.kind === 'key' ? isOwn(`${item.id}`) : item.id === (home ?? shard)),
+        ),
+      );
+      traceLayerCall(this.world, this.node, () => ({ ...call, items, result: resultOf() }));
     }
   }
 
-  /** Like {@link applying}, for a call of `restore`. */
+  /** Like {@link applying}, for a call of `restore`. Its record lists every key. */
   restoring(args: string, run: () => void): void {
-    const before = this.read(undefined);
+    const before = this.read([], Infinity);
     try {
       run();
     } finally {
-      const items = this.itemsSince(before, undefined, () => true);
+      const items = this.itemsSince(before, [], true);
       traceLayerCall(this.world, this.node, () => ({ name: 'restores the snapshot', args, items }));
     }
   }
 
-  /**
-   * @param key the only key to read, so that a request takes no time in proportion to all data
-   * @param isNamed selects the tables whose items are listed even if they have not changed
-   */
+  /** Reads the same keys again, and lists them with the shards. */
   private itemsSince(
     before: Reading | undefined,
-    key: string | undefined,
-    isNamed: (table: number) => boolean,
+    named: readonly string[],
+    withSizes: boolean,
   ): ViewedItem[] | undefined {
-    const after = before && this.read(key);
-    return (
-      after &&
-      [...after].flatMap(([table, now]) => {
-        const all = this.itemsOf(table, before.get(table) ?? new Map(), now, key);
-        return isNamed(table) ? all : all.filter((item) => !isUnchanged(item));
-      })
-    );
+    const after = before && this.read(named, before.isWhole ? Infinity : 0);
+    if (before === undefined || after === undefined) return undefined;
+    const keys = [...new Set([...before.entries.keys(), ...after.entries.keys()])];
+    const shards = this.tracing.data.shardOf === undefined ? [] : after.tables;
+    const phraseOf = ({ size, status }: Reading['tables'][number]): string =>
+      withSizes && status !== 'absent'
+        ? `${status} with ${size} ${size === 1 ? 'key' : 'keys'}`
+        : `${status}`;
+    return [
+      ...keys.map((id) => ({
+        kind: 'key',
+        id,
+        before: before.entries.get(id),
+        after: after.entries.get(id),
+      })),
+      ...shards.map((now, id) => {
+        const old = before.tables[id];
+        return { kind: 'shard', id, before: old && phraseOf(old), after: phraseOf(now) };
+      }),
+    ];
   }
 
-  private itemsOf(
-    table: number,
-    before: ReadonlyMap<string, unknown>,
-    after: ReadonlyMap<string, unknown>,
-    key: string | undefined,
-  ): ViewedItem[] {
-    const keys = key === undefined ? new Set([...before.keys(), ...after.keys()]) : [key];
-    const items = [...keys].map((id) => ({
-      kind: 'key',
-      id,
-      before: before.get(id),
-      after: after.get(id),
-    }));
-    if (key !== undefined || this.tracing.data.shardOf === undefined) return items;
-    const [old, now] = [before, after].map(({ size }) => ({ keys: size }));
-    return [...items, { kind: 'shard', id: table, before: old, after: now }];
-  }
-
-  /** Returns undefined if the server has no view, or one that cannot be read. */
-  private read(key: string | undefined): Reading | undefined {
+  /**
+   * Reads the named keys, and all others if there are at most `limit`. Returns undefined if the
+   * server has no view, or one that cannot be read.
+   */
+  private read(named: readonly string[], limit: number): Reading | undefined {
+    const { data } = this.tracing;
     return this.world.kernel.inspect(() => {
       try {
-        const tables = this.tracing.data.tablesOf(this.node, this.machine) ?? [];
-        const only = key === undefined ? undefined : (this.tracing.data.shardOf?.(key) ?? 0);
-        const reading: Reading = new Map();
-        for (const [table, entries] of tables.entries())
-          if (entries !== undefined && table === (only ?? table))
-            reading.set(table, copyOf(entries, key === undefined ? entries.keys() : [key]));
-        return reading.size === 0 ? undefined : reading;
+        const viewed = data.tablesOf(this.node, this.machine) ?? [];
+        // A key would seem to be absent if its table is not shown.
+        const isShown = viewed.every(
+          (one) => one?.entries !== undefined || one?.status === 'absent',
+        );
+        if (viewed.length === 0 || !isShown) return undefined;
+        const maps = viewed.map((one) => one!.entries ?? NO_KEYS);
+        const tables = maps.map((map, i) => ({
+          size: map.size ?? [...map.keys()].length,
+          status: viewed[i]!.status,
+        }));
+        const isWhole = limit > 0 && sum(tables, ({ size }) => size) <= limit;
+        const entries = new Map<string, unknown>();
+        for (const key of named) entries.set(key, copyOf(maps[data.shardOf?.(key) ?? 0]?.get(key)));
+        for (const map of isWhole ? maps : [])
+          for (const key of map.keys()) entries.set(key, copyOf(map.get(key)));
+        return { entries, tables, isWhole };
       } catch {
         return undefined;
       }
@@ -146,14 +179,16 @@ export class MachineTrace {
   }
 }
 
-function copyOf(entries: Entries, keys: Iterable<string>): Map<string, unknown> {
-  const copy = new Map<string, unknown>();
-  for (const key of keys) {
-    const entry = entries.get(key);
-    if (entry === undefined) continue;
-    const { value, version } = entry;
-    if (typeof version !== 'number') throw new TypeError(`key ${key} has no version`);
-    copy.set(key, value === undefined ? { version } : { value, version });
-  }
-  return copy;
+/** @throws TypeError for an entry of another form, which would read as an empty one */
+function copyOf(entry: Entry | undefined): Entry | undefined {
+  if (entry === undefined) return undefined;
+  const { value, version } = entry;
+  if (typeof version !== 'number') throw new TypeError('the entry has no version');
+  return value === undefined ? { version } : { value, version };
+}
+
+function stringsIn(request: unknown): string[] {
+  return Object.values(subjectOfRecords([request]))
+    .flat()
+    .filter((value) => typeof value === 'string');
 }

@@ -74,7 +74,9 @@ function misplaced({ ownership }: ShardCluster, { shards }: ShardConfig): Mispla
     return {
       kind: `shard ${shard} is served by ${owner ?? 'nobody'}, not by ${gid}`,
       subject: { shard },
-      message: `the current configuration gives shard ${shard} to group ${gid}, but ${server} serves it`,
+      message:
+        `the current configuration gives shard ${shard} to group ${gid}, ` +
+        `but ${server} serves it`,
     };
   }
   return undefined;
