@@ -8,7 +8,10 @@ import {
 } from '../../framework/harness/record/layer-call.ts';
 import { coordinatorSource } from '../state-sources.ts';
 
-/** All tasks are read after each event, so a larger job would take time in proportion to their square. */
+/**
+ * All tasks are read after each event, so a larger job would take time in proportion to their
+ * square.
+ */
 const MAX_TASKS = 1000;
 
 /** Follows the coordinator until it crashes. Does nothing without a trace or a valid view. */

@@ -54,7 +54,7 @@ describe('toPass', () => {
     );
     expect(text).toContain('failed check: "at most one client holds a lock at a time"');
     expect(text).toMatch(/c\d acquired lock "l\d" while client c\d still held it/);
-    expect(text).toMatch(/^ +\d+\.\d+ s {2}c\d +acquire\("l\d"\) by "c\d" {2}<- here$/m);
+    expect(text).toMatch(/^ +\d+\.\d+ s {2}c\d +acquire\("l\d"\) by "c\d" {2}\(fails here\)$/m);
     const again = `npx faultlab run lock/chaos --seed ${failing} --bug LK1  # faultlab`;
     expect(text).toContain(`\n   rerun    ${again}`);
   });

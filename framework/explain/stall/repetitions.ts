@@ -5,7 +5,7 @@
 import { groupBy } from '../../harness/group-by.ts';
 import { byTime, type Fact, type Past } from '../timeline/fact.ts';
 import { FAULT_KINDS } from '../timeline/faults.ts';
-import { outlineOf } from '../timeline/loops.ts';
+import { outlineOf } from '../timeline/outline.ts';
 
 /** One step of a loop. */
 export interface Repetition {

@@ -37,8 +37,8 @@ async function stallOf(
   const { result } = await runPlan(scenario, makePlan(scenario, '1'), { host: nodeHost(), trace });
   expect(falseLines({ result, trace: trace.toColumns() })).toEqual([]);
   const { lines } = failureTimeline({ result, trace: trace.toColumns() });
-  const texts = lines.map(({ nodes, text, cause }) => `${nodes.join()} ${text} <- ${cause}`);
-  const heading = texts.findIndex((text) => text.includes('repeat until'));
+  const texts = lines.map(({ nodes, text }) => `${nodes.join()} ${text}`);
+  const heading = texts.findIndex((text) => text.includes('these steps repeat'));
   return heading === -1
     ? { stem: texts, loop: [] }
     : { stem: texts.slice(0, heading), loop: texts.slice(heading + 1) };
@@ -49,9 +49,10 @@ test('shows the step into a loop, and then the loop once, whatever was lost', as
     (env, n) => env.call('a', n === 0 ? 'put' : 'get', { key: 'k' }),
     'lab-unreliable',
   );
-  const [, answered, lost] = /^a get \{key:k\} returns busy <- c, (\d+) times, and (\d+) lost/.exec(
-    loop.join(),
-  )!;
+  const [, answered, lost] =
+    /^a receives get \{key:k\} from c: replies busy \((\d+) times; (\d+) more without a reply/.exec(
+      loop.join(),
+    )!;
 
   expect([stem, loop.length]).toEqual([[expect.stringContaining('put {key:k}')], 1]);
   expect(Number(answered) + Number(lost)).toBe(99);
@@ -60,7 +61,7 @@ test('shows the step into a loop, and then the loop once, whatever was lost', as
 test('summarizes a loop whose numbers rise', async () => {
   const { loop } = await stallOf((env, n) => env.call('a', 'get', { term: n }));
   expect(loop).toEqual([
-    'a get {term:0} returns busy <- c, the first of 100, term goes from 0 to 99',
+    'a receives get {term:0} from c: replies busy (100 times; term goes from 0 to 99)',
   ]);
 });
 
@@ -69,19 +70,19 @@ test('sees no trend in a number that only names its sender', async () => {
   const takeTurns = (env: Env, n: number): unknown =>
     n < 99 && env.id === clients[n % 3] && env.call('a', 'get', { id: n % 3, term: n });
   const { loop } = await stallOf(takeTurns, 'lan', clients);
-  expect(loop).toEqual([expect.stringMatching(/ to a, term goes from 0 to 98$/)]);
+  expect(loop).toEqual([expect.stringMatching(/\(99 times; term goes from 0 to 98\)$/)]);
 });
 
 test('starts the loop where a number has stopped rising', async () => {
   const { loop } = await stallOf((env, n) => env.call('a', 'get', { index: Math.min(n, 40) }));
-  expect(loop).toEqual(['a get {index:40} returns busy <- c, 60 times']);
+  expect(loop).toEqual(['a receives get {index:40} from c: replies busy (60 times)']);
 });
 
 test('leaves a repetition that has ended in the stem', async () => {
   const { stem, loop } = await stallOf((env, n) => env.call(n < 50 ? 'a' : 'b', 'get', {}));
 
-  expect(stem[0]).toMatch(/^a get .* times until 4\./);
-  expect(loop).toEqual(['b get {} returns busy <- c, 50 times']);
+  expect(stem[0]).toMatch(/^a receives get .* times until 4\./);
+  expect(loop).toEqual(['b receives get {} from c: replies busy (50 times)']);
 });
 
 test('does not call a burst at the start and a request at the end a loop', async () => {

@@ -150,10 +150,10 @@ test('a path has the changes through aliases, replacements and moves', async () 
 
   expect(changesOf('tasks[0].done')).toEqual([
     'tasks[0].done = false @1',
-    'tasks[0].done: false -> true @2',
-    'tasks[0].done: true -> false @3',
-    'tasks[0].done: false -> 0 @4',
-    'tasks[0].done: 0 -> 1 @5',
+    'tasks[0].done false -> true @2',
+    'tasks[0].done true -> false @3',
+    'tasks[0].done false -> 0 @4',
+    'tasks[0].done 0 -> 1 @5',
   ]);
 });
 
@@ -164,7 +164,7 @@ test('a name is also followed in a message and in a local variable', async () =>
   expect((await record(source, 'size')).changesOf('size')).toEqual([
     'size = 2 @1',
     'size = 3 @2',
-    'size: 3 -> 2 @2',
+    'size 3 -> 2 @2',
   ]);
 });
 
@@ -192,7 +192,7 @@ test('a value that unrecorded code has changed has no writer', async () => {
     () => { foreign(s, 'n', 2); s.n = 3; }];`);
 
   expect(stateAfter(2)).toEqual(['s = {n:1} @undefined']);
-  expect(changesOf('s.n').slice(-2)).toEqual(['s.n: 1 -> 2 @undefined', 's.n: 2 -> 3 @3']);
+  expect(changesOf('s.n').slice(-2)).toEqual(['s.n 1 -> 2 @undefined', 's.n 2 -> 3 @3']);
 });
 
 test('cycles, long chains, huge arrays, getters and proxies neither hang nor run', async () => {

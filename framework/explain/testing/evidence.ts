@@ -121,7 +121,7 @@ export class Evidence {
     const reply = isLost ? undefined : this.replies.get(event)?.[0];
     const hasReply = reply?.payload !== undefined && quote(reply.payload) !== '{}';
     const result = hasReply ? afterVerb(': replies', reply.payload) : '';
-    const end = rest.replace(/^ \((?!lost|reply )[^)]*\)/, '');
+    const end = rest.replace(/^ \((?!lost|reply )[^)]*\)/, '').replace(/^: later /, ': ');
     const fate = after(end, isWhole ? [result] : [result, '']);
     if (fate === undefined || !/^($| \(|, |: no reply|: has no)/.test(fate)) return false;
     const back = reply === undefined ? [] : this.byMessage.get(messageKey(reply))!;
@@ -186,7 +186,7 @@ export class Evidence {
       return (
         rest?.startsWith(' is called') === true &&
         (inner === null || this.byEvent.get(record.event)!.some(isBelow)) &&
-        (!text.includes('has not returned') || other === undefined)
+        (!/has not returned|\(unfinished/.test(text) || other === undefined)
       );
     }
     const place = index === undefined ? '' : ` at index ${index}${result === undefined ? '' : ':'}`;
@@ -284,6 +284,9 @@ function hasItems(text: string, items: readonly ViewedItem[]): boolean {
     const [old, value] = [wordsOf(before), wordsOf(now)];
     return `${kind} ${nameText(String(id))} ${old === value ? 'stays' : `${old} ->`} ${value}`;
   });
+  // A restore lists only the keys that exist before or after it.
+  const [absent = '?', id] = /key (\S+) stays absent/.exec(text) ?? [];
+  if (!items.some((item) => nameText(String(item.id)) === id)) texts.push(absent);
   const starts = text.matchAll(/(?<=^|[;,] )(key|shard|map task|reduce task) \S+ (?!->|=)/g);
   return (
     items.length === 0 ||

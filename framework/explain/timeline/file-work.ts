@@ -1,4 +1,4 @@
-/** Describes the writes of nodes whose files hold bulk data, by the names and sizes of the files. */
+/** Describes the writes of bulk data by the names and sizes of the files. */
 import { isHousekeeping } from '../../harness/decoded.ts';
 import { countMentions } from '../../harness/judge/subject.ts';
 import { nameText } from '../../harness/value-text.ts';
@@ -25,6 +25,9 @@ interface Series {
 
 /** The {@link Fact.name} of the facts of this module. */
 export const FILE_WORK = 'file work';
+
+/** A message is named as the cause of a write if it has arrived at most this long before, in µs. */
+const CAUSE_US = 5000;
 
 /** The start of a reply says which task it assigns. */
 const CAUSE_ROOM = 70;
@@ -99,8 +102,11 @@ function factOf(exchanges: Exchanges, { records, files }: Series): Fact {
     ([, a], [, b]) => rankOf(b) - rankOf(a),
   ) as [[string, FileChange], ...[string, FileChange][]];
   const isLoss = label === 'revert';
-  const more = `, and ${isLoss ? 'reverts' : 'writes'} ${others.length} more ${others.length === 1 ? 'file' : 'files'}`;
-  const trigger = isLoss ? undefined : exchanges.causeOf(event);
+  const noun = others.length === 1 ? 'file' : 'files';
+  const more = `, and ${isLoss ? 'reverts' : 'writes'} ${others.length} more ${noun}`;
+  const cause = isLoss ? undefined : exchanges.causeOf(event);
+  // The line has the time of the first write, at which a much earlier message has not arrived.
+  const trigger = cause !== undefined && timeUs - cause.timeUs < CAUSE_US ? cause : undefined;
   return {
     ...{ type: 'change', record, event, timeUs, nodes: [node], isWrite: true },
     laterEvents: [...new Set(records.map((one) => one.event))].slice(1),

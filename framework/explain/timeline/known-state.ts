@@ -29,7 +29,9 @@ export class NodeState {
   readonly current: Set<string> = new Set();
   /** The fields of the layer below whose changes may be shown. */
   readonly lowerFields: Map<string, unknown> = new Map();
-  /** The items of the running incarnation's view by their names, with every status that they had. */
+  /**
+   * The items of the running incarnation's view by their names, with every status that they had.
+   */
   readonly items: Map<string, { item: ViewedItem; statuses: Set<string> }> = new Map();
   readonly files: Map<string, File> = new Map();
   /** The names of the files whose content a fault has changed. */

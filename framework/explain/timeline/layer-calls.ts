@@ -1,6 +1,7 @@
 /** Describes the calls between the layers of a node, and follows a cited request through them. */
 import type { HistoryLine } from '../../harness/define/history.ts';
 import { partsOfSubject, subjectOfRecords } from '../../harness/judge/subject.ts';
+import { partitionPoint } from '../../harness/lists.ts';
 import {
   isUnchanged,
   itemText,
@@ -9,7 +10,7 @@ import {
   type LayerCall,
   type ViewedItem,
 } from '../../harness/record/layer-call.ts';
-import { callText } from '../../harness/value-text.ts';
+import { callText, operationName } from '../../harness/value-text.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 import { isEqual, isResultOf } from './differences.ts';
 import {
@@ -22,11 +23,15 @@ import {
   type Fact,
   type Past,
 } from './fact.ts';
+import { FAULT_KINDS } from './faults.ts';
 import { mentionsIn } from './mentions.ts';
 import { lastTimeText } from './repeats.ts';
 
 /** An event that the check cites gets a line for this many of its last calls. */
 const CITED_CALLS = 2;
+
+/** A stall shows this many of the calls that have not returned. */
+const WAITING_CALLS = 2;
 
 /** A line lists this many items of a view. */
 const ITEMS_MAX = 3;
@@ -75,7 +80,8 @@ export function layerCallFacts(
       return own.slice(-CITED_CALLS);
     }),
   );
-  const path = pathOf(steps, cited, operations);
+  const waiting = past.isStall ? waitingCalls(past, steps) : [];
+  const path = pathOf(steps, new Set([...cited, ...waiting]), operations);
   const shown = steps.filter(
     (step) =>
       withRoutine ||
@@ -83,7 +89,7 @@ export function layerCallFacts(
       path.has(step) ||
       itemsOf(past, step).some((item) => !isUnchanged(item)),
   );
-  return withoutTwins(shown, cited)
+  return withoutTwins(past, shown, cited)
     .filter((step) => !isImplied(past, step))
     .map((step) => factOf(past, step, cited.has(step), path.has(step)));
 }
@@ -115,11 +121,23 @@ function stepsOf({ records }: Past): Step[] {
   return steps;
 }
 
+/** Returns the oldest calls that have not returned, on nodes that have not crashed since. */
+function waitingCalls({ records }: Past, steps: readonly Step[]): Step[] {
+  const crashes = records.filter(({ kind }) => kind === 'crash');
+  const crashEvents = new Map(crashes.map(({ node, event }) => [node, event]));
+  return steps
+    .filter(({ call, partner }) => call.isStart === true && partner === undefined)
+    .filter(({ record }) => record.event > (crashEvents.get(record.node) ?? 0))
+    .slice(0, WAITING_CALLS);
+}
+
 function entryOf({ call, inner }: Step): string | undefined {
   return (inner ?? call).entry;
 }
 
-/** Returns the cited steps, the other steps of their calls, and the applications of their entries. */
+/**
+ * Returns the cited steps, the other steps of their calls, and the applications of their entries.
+ */
 function pathOf(
   steps: readonly Step[],
   cited: ReadonlySet<Step>,
@@ -153,23 +171,47 @@ function applicationTest({ input, invokedUs, completedUs }: HistoryLine): (step:
 
 /** Returns the items of a step's view that the failure's subject names. */
 function itemsOf({ subject }: Past, { call }: Step): ViewedItem[] {
-  return (call.items ?? []).filter(({ kind, id }) =>
-    subject.data.some(([name, value]) => name === kind && value === id),
-  );
+  const { items = [], index, entry } = call;
+  // A restore lists every key, so a key that it lacks is absent before and after it.
+  const isRestore =
+    call.items !== undefined && typeof call.args === 'string' && (index ?? entry) === undefined;
+  const named = new Map(subject.data.map((one) => [one.join(' '), one]));
+  return [...named.values()].flatMap(([kind, id]) => {
+    const item = items.find((one) => one.kind === kind && one.id === id);
+    return (
+      item ?? (isRestore && kind === 'key' ? { kind, id, before: undefined, after: undefined } : [])
+    );
+  });
 }
 
-/** Lets the replicas that apply an entry with the same outcome share a line. */
-function withoutTwins(steps: readonly Step[], cited: ReadonlySet<Step>): Step[] {
-  const byEntry = new Map<string | undefined, Step[]>();
+/**
+ * Lets the replicas that apply an entry with the same outcome share a line. That line has the time
+ * of the first one, so it passes neither a fault nor another call of a later replica.
+ */
+function withoutTwins({ records }: Past, steps: readonly Step[], cited: ReadonlySet<Step>): Step[] {
+  const faults = records.filter(({ kind }) => FAULT_KINDS.has(kind)).map(({ event }) => event);
+  const periodOf = (event: number): number =>
+    partitionPoint(faults.length, (i) => faults[i]! <= event);
+  const byEntry = new Map<string, Step[]>();
+  const lastLines = new Map<string | undefined, number>();
   return steps.filter((step) => {
     const { record, call } = step;
-    if (call.index === undefined || cited.has(step)) return true;
-    const earlier = byEntry.get(call.entry) ?? [];
-    const twin = earlier.findLast((one) => isEqual(one.call, call));
-    const isAgain = [twin?.record, ...(twin?.twins ?? [])].some((one) => one?.node === record.node);
-    if (twin === undefined || isAgain) byEntry.set(call.entry, [...earlier, step]);
-    else twin.twins.push(record);
-    return twin === undefined || isAgain;
+    const key = `${call.entry} ${periodOf(record.event)}`;
+    const earlier =
+      call.index === undefined || cited.has(step) ? undefined : (byEntry.get(key) ?? []);
+    const twin = earlier?.findLast((one) => isEqual(one.call, call));
+    if (
+      twin !== undefined &&
+      twin.record.event >= (lastLines.get(record.node) ?? 0) &&
+      twin.record.node !== record.node
+    ) {
+      twin.twins.push(record);
+      lastLines.set(record.node, twin.record.event);
+      return false;
+    }
+    if (earlier !== undefined) byEntry.set(key, [...earlier, step]);
+    lastLines.set(record.node, record.event);
+    return true;
   });
 }
 
@@ -190,8 +232,16 @@ function factOf(past: Past, step: Step, isCited: boolean, isOnPath: boolean): Fa
   const isPending = isStart && partner === undefined;
   const [start, end] = isStart ? [step, partner] : [partner, step];
   const values = [name, args, result ?? inner?.result, index];
+  // An item that stays the same matters in a cited step and in a restore, and a status on the path.
+  const shown = named.filter(
+    (item) =>
+      isCited ||
+      index === undefined ||
+      !isUnchanged(item) ||
+      (isOnPath && typeof item.after === 'string'),
+  );
   const remarks = [
-    isPending ? `${name} has not returned` : '',
+    isPending ? (inner ? `${name} has not returned` : 'unfinished') : '',
     !isStart && partner && partner.record.event < event
       ? `called at ${timeText(partner.record.timeUs)}`
       : '',
@@ -199,19 +249,19 @@ function factOf(past: Past, step: Step, isCited: boolean, isOnPath: boolean): Fa
   ];
   return {
     ...{ type: 'call', record, event, timeUs, mentions, isCited },
-    name: `${name}${isStart ? ' is called' : ''}`,
+    name: `${name} ${isStart ? 'is called' : operationName(args)}`,
     nodes: [node, ...twins.map((twin) => twin.node!)],
     laterEvents: twins.map((twin) => twin.event),
     // A call without a result is what has stopped, so it is never part of a loop.
     ...(!isPending && { values }),
     isAboutSubject: mentions > 0,
-    isAttempt: (isOnPath && !isCited) || (isPending && past.isStall),
+    isAttempt: isOnPath && !isCited,
     isRedirect:
-      !isCited &&
       start !== undefined &&
       end !== undefined &&
       isRedirect(past, end.call.result, end.record.timeUs - start.record.timeUs),
     isOwnCall: call.isRoutine !== true,
+    changesSubject: named.some((item) => !isUnchanged(item)),
     ...(index === undefined && {
       repeats: { series: `call ${node}`, isRepeatedBy: (next) => isEqual(next.values, values) },
     }),
@@ -219,7 +269,7 @@ function factOf(past: Past, step: Step, isCited: boolean, isOnPath: boolean): Fa
       ...callTerms(past, name, args, result),
       ...(inner ? callTerms(past, inner.name, inner.args, inner.result) : []),
     ],
-    text: (room) => fitting(room, (left) => stepText(past, step, named, isCited, left)),
+    text: (room) => fitting(room, (left) => stepText(past, step, named, shown, left)),
     remarks: () => remarks,
   };
 }
@@ -228,18 +278,14 @@ function stepText(
   past: Past,
   { call, inner }: Step,
   named: readonly ViewedItem[],
-  isCited: boolean,
+  shown: readonly ViewedItem[],
   room: number,
 ): string {
   const quote = (value: unknown): string => past.quote(value, room);
   const quoteShort = (value: unknown): string => past.quote(value, Math.max(room, RESULT_ROOM));
   const quoteResult = (value: unknown): string => quoteShort(soleString(value));
   const changed = (call.items ?? []).filter((item) => !isUnchanged(item));
-  // An item that stays the same matters only in the step that the check cites, or in a restore.
-  const relevant = named.filter(
-    (item) => isCited || call.index === undefined || !isUnchanged(item),
-  );
-  const items = named.length > 0 ? relevant : changed;
+  const items = named.length > 0 ? shown : changed;
   const texts = items.slice(0, ITEMS_MAX).map((item) => itemText(item, quoteShort));
   if (items.length > ITEMS_MAX) texts.push(`and ${items.length - ITEMS_MAX} more changes`);
   const isLong = typeof call.args === 'string' && call.args.length > SNAPSHOT_MAX;
@@ -248,7 +294,7 @@ function stepText(
     // A name alone, such as `inc`, would not read as a request.
     call.index === undefined || Object.keys(call.args ?? {}).length < 2
       ? quote
-      : (request) => callText(request, quote),
+      : (request) => callText(request, quoteShort),
     quoteResult,
   );
   const below = inner && `: ${layerCallText({ ...inner, args: undefined }, quoteShort)}`;

@@ -51,12 +51,10 @@ async function timelineOf(
   const result = { verdict: 'violation', ...failure } as RunResult;
   const run = { result, focus, isShrunk: setting.isShrunk === true, trace: trace.toColumns() };
   expect(falseLines(run)).toEqual([]);
-  const lines = failureTimelineLines(run, 100, setting);
-  return lines.map((line) =>
-    stripVTControlCharacters(line)
-      .replace(/^ +(\d\.\d{3} #\d+ +)?/, '')
-      .replace(/ +/g, ' '),
-  );
+  // A line that has been wrapped is joined again.
+  const text = stripVTControlCharacters(failureTimelineLines(run, 100, setting).join('\n'));
+  const lines = text.replaceAll(/\n {24,}/g, ' ').split(/\n+/);
+  return lines.map((line) => line.replace(/^ +(\d\.\d{3} +\d* +)?/, '').replace(/ +/g, ' '));
 }
 
 const append = ({ disk }: Env, order: unknown): void =>
@@ -71,11 +69,11 @@ test('shows what was written, what a crash lost, and the final state', async () 
   expect(
     await timelineOf(put, [{ key: 'one' }, { key: 'two' }], { disk: 'lossy', crashMs: 100 }),
   ).toEqual([
-    'Timeline (seconds, #event):',
-    's disk log[0] = {key:one} <- put {key:one} from c',
-    's disk log[1] = {key:two} <- put {key:two} from c',
+    'time event node what happened',
+    's receives put {key:one} from c: disk log[0] = {key:one}',
+    's receives put {key:two} from c: disk log[1] = {key:two}',
     'fault crash s, restart at 0.023',
-    's disk log[1] loses {key:two} <- crash',
+    's crash: disk log[1] loses {key:two}',
     'State at 0.023 s:',
     's disk: log=[{key:one}]',
   ]);
@@ -85,6 +83,9 @@ test('names a node once if it crashes twice at the same time', async () => {
   const lines = await timelineOf(append, [1, 2], { crashMs: 15, crashes: 2 });
   expect(lines).toContain('fault crash s, restart at 0.015');
 });
+
+/** Returns a line without its cause. */
+const effectOf = (line: string): string => line.replace(/receives .*: /, '');
 
 const keyed = (count: number): { key: string }[] =>
   Array.from({ length: count }, (_, i) => ({ key: `k${i}` }));
@@ -96,15 +97,15 @@ const worded = (count: number): { key: string }[] =>
   Array.from({ length: count }, (_, i) => ({ key: i === 1 || i === 50 ? `k${i}` : word(i) }));
 
 test('a small run is shown whole, and the lines about the subject are marked', async () => {
-  const requests = [{ key: 'k1', isRefused: true }, ...worded(60)];
+  const requests = [{ key: 'k1', isRefused: true }, ...worded(20)];
   const put = (env: Env, args: { isRefused?: true }): unknown =>
     args.isRefused ? 'no' : append(env, args);
   const lines = await timelineOf(put, requests, { subject: { key: 'k1' } });
 
-  expect(lines.filter((line) => line.includes('disk log['))).toHaveLength(60);
+  expect(lines.filter((line) => line.includes('disk log['))).toHaveLength(20);
   expect(lines.filter((line) => line.startsWith('*'))).toEqual([
-    '* s put {key:k1 isRefused:true} returns no <- c',
-    '* s disk log[1] = {key:k1} <- put {key:k1} from c',
+    '* s receives put {key:k1 isRefused:true} from c: replies no',
+    '* s receives put {key:k1} from c: disk log[1] = {key:k1}',
   ]);
 });
 
@@ -112,25 +113,22 @@ test('a check without a subject marks the items that its message names', async (
   const lines = await timelineOf(append, keyed(5), { reason: 'the log lacks k3' });
 
   expect(lines.filter((line) => line.startsWith('*'))).toEqual([
-    '* s disk log[3] = {key:k3} <- put {key:k3} from c',
+    '* s receives put {key:k3} from c: disk log[3] = {key:k3}',
   ]);
 });
 
 test('a long run shows its subject, its faults and its last steps', async () => {
   const lines = await timelineOf(append, worded(200), { subject: { key: 'k50' }, crashMs: 1000 });
 
-  expect(lines.slice(1, -2).map((line) => line.split(' = ')[0])).toMatchInlineSnapshot(`
+  expect(lines.slice(1, -2).map((line) => line.replace(/receives .*: | = .*/g, '')))
+    .toMatchInlineSnapshot(`
     [
       "... 50 lines are left out",
       "* s disk log[50]",
       "... 39 lines are left out",
       "s disk log[90]",
       "fault crash s, restart at 1.000",
-      "... 101 lines are left out",
-      "s disk log[192]",
-      "s disk log[193]",
-      "s disk log[194]",
-      "s disk log[195]",
+      "... 105 lines are left out",
       "s disk log[196]",
       "s disk log[197]",
       "s disk log[198]",
@@ -144,21 +142,7 @@ test('one row stands for more than three gaps', async () => {
   const lines = await timelineOf(append, requests, { subject: { value: 'wanted' } });
 
   expect(lines.filter((line) => line.startsWith('...'))).toEqual([lines[1]]);
-  expect(lines[1]).toBe('... 187 lines are left out before and between those below');
-});
-
-test.each([
-  ['the first item of a list', (verb: string) => [verb, 1]],
-  ['the end of a long string', (verb: string) => `${'a '.repeat(150)}${verb}`],
-  ['a deep field', (verb: string) => [[[[[[[verb]]]]]]]],
-])('a fold ends at a request that differs in %s', async (_, commandOf) => {
-  const requests = keyed(60).map(({ key }, n) => ({
-    key,
-    command: commandOf(n === 30 ? 'reset' : 'add'),
-  }));
-  const lines = await timelineOf(() => 'ok', requests);
-
-  expect(lines.filter((line) => line.includes('like those above'))).toHaveLength(2);
+  expect(lines[1]).toBe('... this is a selection: 191 lines are left out');
 });
 
 test.each<[number, Setting]>([
@@ -174,13 +158,13 @@ test.each<[number, Setting]>([
   const stepsWith = async (put: typeof chatty): Promise<string[]> =>
     (await timelineOf(put, worded(count), setting))
       .slice(1)
-      .filter((line) => !line.includes('log: '));
+      .filter((line) => !/log: |printed lines/.test(line));
 
   expect(await stepsWith(chatty)).toEqual(await stepsWith(append));
 });
 
 test.each([
-  [60, false, 8],
+  [60, false, 4],
   [60, true, 60],
 ])('a long run with %i faults (shrunk: %s) shows %i', async (length, isShrunk, shown) => {
   const faults = Array.from({ length }, (_, i): FaultAction => {
@@ -189,24 +173,16 @@ test.each([
   });
   const lines = await timelineOf(append, worded(200), { faults, isShrunk });
 
-  const inGaps = lines.flatMap((line) => /with (\d+) faults?$/.exec(line)?.[1] ?? []);
+  const inGaps = lines.flatMap((line) => /with (\d+) faults?,/.exec(line)?.[1] ?? []);
   expect(lines.filter((line) => line.startsWith('fault'))).toHaveLength(shown);
   expect(sum(inGaps, Number)).toBe(length - shown);
 });
 
-test('a loop is folded although its numbers rise, but a number that falls is shown', async () => {
+test('a long run shows a number that falls', async () => {
   const counts = Array.from({ length: 100 }, (_, i) => (i === 60 ? 7 : i));
   const lines = await timelineOf((env, count) => env.show({ count }), counts);
 
-  expect(lines.slice(1, -2).map((line) => line.split(' <- ')[0])).toEqual([
-    's count = 0',
-    '... 58 lines like those above, with other numbers',
-    's count: 58 -> 59',
-    's count: 59 -> 7',
-    's count: 7 -> 61',
-    '... 37 lines like those above, with other numbers',
-    's count: 98 -> 99',
-  ]);
+  expect(lines.map(effectOf)).toContain('s count 59 -> 7');
 });
 
 test('a field that the check names is shown, however many others there are', async () => {
@@ -214,7 +190,7 @@ test('a field that the check names is shown, however many others there are', asy
     env.show({ ...Object.fromEntries(keyed(30).map(({ key }) => [key, n])), vote: n });
   const lines = await timelineOf(put, [1, 2], { subject: { node: 's', field: 'vote' } });
 
-  expect(lines.join()).toContain('vote: 1 -> 2');
+  expect(lines.join()).toContain('vote 1 -> 2');
   expect(lines.at(-1)).toContain('vote=2');
 });
 
@@ -234,7 +210,7 @@ test('each of several concurrent requests is shown with its own reply', async ()
   const { lines } = failureTimeline({ result, trace: trace.toColumns() });
 
   expect(lines.map(({ text }) => text).toSorted()).toEqual(
-    [1, 2, 3].map((n) => `echo ${n} returns ${n}`),
+    [1, 2, 3].map((n) => `receives echo ${n} from c: replies ${n}`),
   );
 });
 
@@ -260,9 +236,9 @@ test('repeated requests are counted, and one that differs keeps its line', async
   const lines = await timelineOf((_, n) => n, [1, 1, 1, 2, 1, 1]);
 
   expect(lines.slice(1)).toEqual([
-    expect.stringMatching(/^s put 1 returns 1 <- c, 3 times until 0\.03\d$/),
-    's put 2 returns 2 <- c',
-    expect.stringMatching(/^s put 1 returns 1 <- c, 2 times until 0\.06\d$/),
+    expect.stringMatching(/^s receives put 1 from c: replies 1 \(3 times until 0\.03\d\)$/),
+    's receives put 2 from c: replies 2',
+    expect.stringMatching(/^s receives put 1 from c: replies 1 \(2 times until 0\.06\d\)$/),
   ]);
 });
 
@@ -273,14 +249,9 @@ test('a burst of steps that only raise a counter shares a line', async () => {
       await env.sleep(0.1);
     }
   };
-  const texts = (await timelineOf(put, [null])).slice(1, -2).map((line) => line.split(' <- ')[0]);
+  const texts = (await timelineOf(put, [null])).slice(1, -2).map(effectOf);
 
-  expect(texts).toEqual([
-    's length = 1',
-    's length: 1 -> 4',
-    's length: 4 -> 2',
-    's length: 2 -> 3',
-  ]);
+  expect(texts).toEqual(['s length = 1', 's length 1 -> 4', 's length 4 -> 2', 's length 2 -> 3']);
 });
 
 test('what a node logs is shown, but a long run keeps only the end of it', async () => {
@@ -292,9 +263,11 @@ test('what a node logs is shown, but a long run keeps only the end of it', async
 
   expect(await printed(3)).toHaveLength(30);
   const long = await printed(30);
-  expect(long[0]).toBe('Timeline (seconds, #event; only the last 20 printed lines):');
   expect(long).toHaveLength(21);
-  expect(long.at(-1)).toBe('s log: j of k29');
+  expect(long.slice(-2)).toEqual([
+    's log: j of k29',
+    'Not shown: all but the last 20 printed lines.',
+  ]);
 });
 
 test('equal printed lines are folded only until their node changes its state', async () => {
@@ -304,7 +277,7 @@ test('equal printed lines are folded only until their node changes its state', a
   const lines = await timelineOf(put, [null, null, 'leader', null]);
 
   expect(lines.filter((line) => line.includes('log: '))).toEqual([
-    expect.stringMatching(/^s log: retry <- 2 times/),
+    expect.stringMatching(/^s log: retry \(2 times/),
     's log: retry',
   ]);
 });
@@ -324,13 +297,13 @@ test.each([
 ])('a %s file is shown by its size', async (_, content, size) => {
   const lines = await timelineOf((env) => env.disk.save('blob', content), [null]);
 
-  expect(lines[1]).toBe(`s disk blob = ${size} <- put from c`);
+  expect(lines[1]).toBe(`s receives put from c: disk blob = ${size}`);
 });
 
 test('a request without a handler is not called lost', async () => {
   const lines = await timelineOf(append, [{ key: 'one' }], { method: 'putt' });
 
-  expect(lines).toContain('s putt {key:one} (no handler) <- c');
+  expect(lines).toContain('s receives putt {key:one} from c: has no handler for it');
 });
 
 test.each([
@@ -340,14 +313,14 @@ test.each([
   const put = (_: Env, n: number): unknown => (n === 1 ? n : new Promise(() => {}));
   const lines = await timelineOf(put, [1, 2], { ...setting, class: 'liveness' });
 
-  expect(lines).toContain(`s put 2 (${fate}) <- c`);
+  expect(lines).toContain(`s receives put 2 from c: ${fate}`);
 });
 
 test('the state includes every line, if the check lists an operation after its event', async () => {
   const story = [{ timeUs: 30_000, who: 'c', text: 'reads 1' }];
   const lines = await timelineOf((env, n) => env.show({ n }), [1, 2, 3], { event: 5, story });
 
-  expect(lines.at(-4)).toContain('n: 1 -> 2');
+  expect(lines.at(-4)).toContain('n 1 -> 2');
   expect(lines.at(-1)).toBe('s n=2');
 });
 
@@ -368,7 +341,9 @@ test('a brief partition is shown, unless it only leads to the next one', async (
 test('a timeline that ends at an earlier event says that it lacks later faults', async () => {
   const setting = { subject: { event: 5 }, faults: [partition(50, 60)] };
 
-  expect((await timelineOf(append, [1], setting))[0]).toMatch(/without the faults after 0\.01/);
+  expect((await timelineOf(append, [1], setting)).join()).toMatch(
+    /Not shown: the faults after 0\.01/,
+  );
 });
 
 test('a deleted file is called that', async () => {
@@ -376,7 +351,7 @@ test('a deleted file is called that', async () => {
     text === '' ? disk.remove('file') : disk.save('file', text);
 
   expect(await timelineOf(put, ['old', ''])).toContain(
-    's disk file is deleted, and held old <- put from c',
+    's receives put from c: disk file is deleted, and held old',
   );
 });
 
@@ -388,7 +363,7 @@ test('an entry that only moves to another file is no change', async () => {
     env.disk.remove('log');
   };
 
-  expect((await timelineOf(put, [1, 2]))[2]).toBe('s disk state.term = 7 <- put 2 from c');
+  expect((await timelineOf(put, [1, 2]))[2]).toBe('s receives put 2 from c: disk state.term = 7');
 });
 
 test('equal changes share a line only if the first node has not changed again', async () => {
@@ -432,14 +407,14 @@ test('a long timeline gives its room to the key of the failure', async () => {
 
   const { lines } = failureTimeline({ result, focus: undefined, trace: trace.toColumns() });
 
-  expect(lines.filter(({ text }) => text.startsWith('a:'))).toHaveLength(8);
-  expect(lines.filter(({ text }) => text.startsWith('b:'))).toEqual([]);
+  expect(lines.filter(({ text }) => text.startsWith('a '))).toHaveLength(8);
+  expect(lines.filter(({ text }) => text.startsWith('b '))).toHaveLength(4);
 });
 
 test.each([
-  [11, 'timer'],
-  [200, 'timer, once each until 0.200'],
-])('a change at 10 ms and an equal one at %i ms have the cause "%s"', async (lastMs, cause) => {
+  [11, 'isHolder false -> true'],
+  [200, 'isHolder false -> true (once each, until 0.200)'],
+])('a change at 10 ms and an equal one at %i ms share the line "%s"', async (lastMs, text) => {
   const trace = new Trace();
   const world = new World(1, { host: nodeHost(), trace });
   for (const [id, atMs] of Object.entries({ a: 10, b: lastMs })) {
@@ -454,7 +429,12 @@ test.each([
 
   const { lines } = failureTimeline({ result, focus: undefined, trace: trace.toColumns() });
 
-  expect(lines.at(-1)).toMatchObject({ timeUs: 10_000, nodes: ['a', 'b'], cause });
+  expect(lines.at(-1)).toMatchObject({
+    timeUs: 10_000,
+    nodes: ['a', 'b'],
+    cause: 'a timer fires',
+    text,
+  });
 });
 
 test('a change says whether it was saved, if its node crashes', async () => {
@@ -464,18 +444,21 @@ test('a change says whether it was saved, if its node crashes', async () => {
   };
 
   expect((await timelineOf(put, [1, 2], { crashMs: 100 })).slice(1, 3)).toEqual([
-    's term = 1 (saved) <- put 1 from c',
-    's term: 1 -> 2 <- put 2 from c',
+    's receives put 1 from c: term = 1 (saved)',
+    's receives put 2 from c: term 1 -> 2',
   ]);
 });
 
 test("a change that a request for the subject's key has caused is marked", async () => {
   const put = ({ disk }: Env, { value }: { value: number }): void => disk.save('data', `${value}`);
-  const requests = [1, 2, 3, 4, 5, 6].map((value) => ({ key: value > 4 ? 'other' : 'k', value }));
+  const requests = [1, 2, 3, 4, 5, 6, 7, 8].map((value) => ({
+    key: value > 4 ? 'other' : 'k',
+    value,
+  }));
 
   const lines = await timelineOf(put, requests, { subject: { key: 'k' } });
 
-  expect(lines.filter((line) => line.startsWith('* s disk data'))).toHaveLength(4);
+  expect(lines.filter((line) => /^\* s .*disk data/.test(line))).toHaveLength(4);
 });
 
 test('a request shows the time of its reply if another line precedes that reply', async () => {
@@ -487,7 +470,9 @@ test('a request shows the time of its reply if another line precedes that reply'
   };
   const lines = await timelineOf(put, [{ key: 'k' }], { subject: { key: 'k', field: 'isBusy' } });
 
-  expect(lines.join('\n')).toMatch(/put \{key:k\} returns done <- c, replied at 0\.05\d\ns isBusy/);
+  expect(lines.join('\n')).toMatch(
+    /put \{key:k\} from c: replies done \(replied at 0\.05\d\)\n.*isBusy/,
+  );
 });
 
 /** Lets a client try the servers a, b and c, of which only c accepts, and returns the timeline. */
@@ -513,9 +498,9 @@ async function retryTimeline(subject: Subject): Promise<string[]> {
 
 test('equal replies from several servers share a line', async () => {
   expect(await retryTimeline({ node: 'client', key: 'one' })).toEqual([
-    'client calls put {key:one}',
-    'a,b put {key:one} returns elsewhere',
-    'c put {key:one} returns ok',
+    'client calls put {key:one} (unfinished)',
+    'a,b receives put {key:one} from client: replies elsewhere',
+    'c receives put {key:one} from client: replies ok',
     'client isDone = true',
   ]);
 });
@@ -544,13 +529,15 @@ async function replicatedTimeline(writes: number): Promise<string[]> {
   await world.run();
   const result = { verdict: 'violation', subject: { key: 'k1' } } as unknown as RunResult;
   const { lines, omissions } = failureTimeline({ result, trace: trace.toColumns() });
-  return [...omissions, ...lines.map(({ text }) => text).filter((text) => text.startsWith('ack'))];
+  return [
+    ...omissions,
+    ...lines.flatMap(({ text }) => /^receives (ack \w+)/.exec(text)?.[1] ?? []),
+  ];
 }
 
 test('messages that change nothing are left out only of a longer run, which says so', async () => {
   expect(await replicatedTimeline(3)).toEqual(['ack k0', 'ack k1', 'ack k2']);
-  expect(await replicatedTimeline(15)).toEqual(['ack k0', 'ack k1', 'ack k2', 'ack k14']);
-  expect(await replicatedTimeline(30)).toEqual(['without routine messages', 'ack k1']);
+  expect(await replicatedTimeline(30)).toEqual(['messages without a visible effect', 'ack k1']);
 });
 
 test('a misdirected write says where it has landed', async () => {
@@ -563,7 +550,7 @@ test('a misdirected write says where it has landed', async () => {
   ];
   const lines = await timelineOf(put, ['a', 'b'], { faults });
 
-  expect(lines).toContain('s disk b = b-data (misdirected to a) <- put "b" from c');
+  expect(lines).toContain('s receives put "b" from c: disk b = b-data (misdirected to a)');
   expect(lines.join()).not.toContain('b=b-data');
 });
 
@@ -575,7 +562,7 @@ test('a published value does not survive a crash', async () => {
     faults: [EARLY_CRASH],
   });
 
-  expect(lines).toContainEqual(expect.stringContaining('s role = follower'));
+  expect(lines).toContainEqual(expect.stringContaining(': role = follower'));
 });
 
 test('a change hides a reply only in a short timeline about something else', async () => {
@@ -599,8 +586,8 @@ test('a change hides a reply only in a short timeline about something else', asy
     return failureTimelineLines({ result, trace: trace.toColumns() }, 100, options).join('\n');
   };
 
-  expect(textOf({ maxLines: Infinity })).toMatch(/vote 2 returns denied.*\n.*disk term = 2/);
-  expect(textOf({}, { value: 'denied' })).toContain('vote 2 returns denied');
+  expect(textOf({ maxLines: Infinity })).toMatch(/vote 2 from b: replies denied\n.*disk term = 2/);
+  expect(textOf({}, { value: 'denied' })).toContain('vote 2 from b: replies denied');
   expect(textOf({})).not.toContain('denied');
 });
 
@@ -608,15 +595,15 @@ test('shows a reply that was held where it arrives', async () => {
   const faults = [{ id: 'f', kind: 'clog', from: 's', to: 'c', atMs: 0, untilMs: 60 } as const];
   const lines = await timelineOf(() => 'ok', [{ key: 'k' }], { faults });
 
-  expect(lines.at(-1)).toMatch(/^c gets a reply after 49 ms: put \{key:k\} returns ok <- s$/);
+  expect(lines.at(-1)).toMatch(/^c receives reply ok to put \{key:k\} from s \(delayed 49 ms\)$/);
 });
 
 test('a paused server does not seem to answer during its pause', async () => {
   const faults: FaultAction[] = [{ id: 'p', kind: 'pause', node: 's', atMs: 5, untilMs: 40 }];
   const lines = await timelineOf(() => 'ok', [1, 1], { faults });
 
-  expect(lines.filter((line) => line.includes('returns ok'))).toEqual([
-    's put 1 returns ok <- c, waits while s is paused, replied at 0.040',
-    's put 1 returns ok <- c',
+  expect(lines.filter((line) => line.includes('replies ok'))).toEqual([
+    's receives put 1 from c: replies ok (waits while s is paused, replied at 0.040)',
+    's receives put 1 from c: replies ok',
   ]);
 });

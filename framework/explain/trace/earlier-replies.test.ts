@@ -27,17 +27,17 @@ const OVERLAPPING = [request(0), request(1), reply(1, 'b'), reply(0, 'a')];
 
 test('an earlier Go trace pairs replies that overtake each other', () => {
   expect(timelineOf(pairRepliesByNumber, OVERLAPPING)).toEqual([
-    'get 0 returns a',
-    'get 1 returns b',
+    'receives get 0 from c: replies a',
+    'receives get 1 from c: replies b',
   ]);
 });
 
 test('an earlier simulator trace neither guesses a reply nor calls it missing', () => {
   expect(timelineOf(pairUnambiguousReplies, [...OVERLAPPING, request(2), reply(2, 'c')])).toEqual([
-    'get 0',
-    'get 1',
-    'get 2 returns c',
-    'without replies that the trace links to no request',
+    'receives get 0 from c',
+    'receives get 1 from c',
+    'receives get 2 from c: replies c',
+    'replies that the trace links to no request',
   ]);
 });
 
@@ -46,8 +46,8 @@ test('a reply does not belong to a request from before a restart', () => {
   const steps = [request(0), crash, request(1, 2), reply(0, 'b')];
 
   expect(timelineOf(pairUnambiguousReplies, steps)).toEqual([
-    'get 0 (no reply)',
+    'receives get 0 from c: no reply',
     'crash s',
-    'get 1 returns b',
+    'receives get 1 from c: replies b',
   ]);
 });

@@ -99,14 +99,14 @@ describe('a message that arrives', () => {
     ]);
     expect(wordsOf(arrives(3, 2000), messages)).toBe('<- a m #3');
     expect(wordsOf(arrives(4, 7999), messages)).toBe('<- a m #4');
-    expect(wordsOf(arrives(5, 8000), messages)).toBe('<- a m #5 (after 8 ms)');
+    expect(wordsOf(arrives(5, 8000), messages)).toBe('<- a m #5 (delayed 8 ms)');
   });
 
   test('is marked as slow even if most others are slow too', () => {
     const messages = new Messages(
       Array.from({ length: 12 }, (_, n) => [sent(n), arrives(n, n < 4 ? 1000 : 50_000)]).flat(),
     );
-    expect(wordsOf(arrives(5, 50_000), messages)).toBe('<- a m #5 (after 50 ms)');
+    expect(wordsOf(arrives(5, 50_000), messages)).toBe('<- a m #5 (delayed 50 ms)');
   });
 
   test('is not marked for a delay of a few milliseconds', () => {

@@ -124,7 +124,7 @@ describe('the differences between two plans', () => {
 
   test.each([
     ['lan', 'cut all messages to s0, at 0 ms'],
-    ['lab-reliable', 'cut all requests to s0, and the replies to them, at 0 ms'],
+    ['lab-reliable', 'cut all calls to s0 (both request and reply), at 0 ms'],
   ])('a one-way cut is described as it acts on the network %s', (profile, text) => {
     const plan = { ...one.plan, profile, faults: [] };
     const faults = [{ id: 'f', kind: 'cut', to: 's0', atMs: 0 } as const];

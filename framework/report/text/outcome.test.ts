@@ -28,16 +28,15 @@ function textOf(result: RunResult): string {
 
 test('a failure starts with what happened, and ends with one command', () => {
   expect(textOf(FAILURE).split('\n')).toEqual([
-    'VIOLATION  lock/chaos  seed 5',
+    'VIOLATION  lock/chaos  seed 5  digest d',
     '   two holders',
     '   failed check: "mutual exclusion"',
     '',
-    '   Timeline (seconds, #event; * is about the failed check):',
-    '   0.002 #2   server  put (message lost)  <- c1',
-    '   0.003 #3   server  put (message lost)  <- c2, 2 times until 0.004',
-    '   0.005 #4 * c2      acquire',
+    '    time event   node    what happened (* = related to the failure)',
+    '   0.002     2   server  misses put from c1 (lost)',
+    '   0.003     3   server  misses put from c2 (lost; 2 times until 0.004)',
+    '   0.005     4 * c2      acquire',
     '',
-    '   at event 5 of 9, digest d',
     '   rerun    again',
   ]);
 });

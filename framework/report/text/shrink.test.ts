@@ -3,7 +3,12 @@ import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
 import { shrunkBlock } from './shrink.ts';
 import { shrinkingText } from './smaller-run.ts';
 
-const plan: Partial<Shrunk['plan']> = { clients: [], faults: [], overrides: [] };
+const plan: Partial<Shrunk['plan']> = {
+  profile: 'lab-steady',
+  clients: [],
+  faults: [],
+  overrides: [],
+};
 const after = { faults: 0, overrides: 0, clients: 0, intents: 0, events: 9 };
 
 function shrunkFrom(clients: number, intents: number): string {
@@ -24,6 +29,6 @@ test('a count of planned faults names those that affect single messages', () => 
   const overrides = [{ fate: 'drop' }, { fate: { delayUs: 20_000 } }];
   const sizes = { before: { ...after, faults: 11 }, after: { ...after, overrides: 2 } };
   expect(shrinkingText({ plan: { ...plan, overrides }, ...sizes } as unknown as Shrunk)).toMatch(
-    /2 planned faults instead of 11\. The faults include 2 lost or delayed messages\.$/,
+    /2 of the 11 original faults \(counting 2 lost or delayed messages\)\.$/,
   );
 });

@@ -1,0 +1,77 @@
+/** Tests that the timeline of a lab's failure tells the story of that lab's own layer. */
+import { stripVTControlCharacters } from 'node:util';
+import { expect, test } from 'vitest';
+import { falseLines } from '../framework/explain/testing/false-lines.ts';
+import type { JobReport } from '../framework/harness/job/job.ts';
+import { failureTimelineLines } from '../framework/report/text/failure-timeline.ts';
+import { Registry } from '../framework/harness/pack/registry.ts';
+import { packs } from './catalogue.ts';
+import { userModules } from './node-catalogue.ts';
+import { Target } from '../framework/harness/load/node-target.ts';
+
+const registry = new Registry(packs);
+
+async function run(scenario: string, bug: string, isTraced: boolean): Promise<JobReport> {
+  const target = await Target.open(registry, { scenario, bug, overrides: {} }, userModules);
+  return await target.run({ from: { seed: '1' }, isTraced });
+}
+
+/** Returns the timeline of a known bug's first seed, with single spaces between its words. */
+async function timelineOf(scenario: string, bug: string): Promise<string> {
+  const [traced, plain] = [await run(scenario, bug, true), await run(scenario, bug, false)];
+  expect(traced.result.verdict).toBe('violation');
+  expect(traced.result.digest).toBe(plain.result.digest);
+  expect(falseLines(traced)).toEqual([]);
+  const text = failureTimelineLines(traced, 100).join(' ');
+  return stripVTControlCharacters(text).replaceAll(/\s+/g, ' ');
+}
+
+test('lab 1 shows the history of a task that ran twice, and each attempt on one line', async () => {
+  const text = await timelineOf('mapreduce/chaos', 'MR3');
+
+  expect(text).toMatch(
+    /map task (\d+) idle -> running on w\d.*a timer fires: map task \1 running on w\d -> idle/,
+  );
+  expect(text).toMatch(
+    /appends to the existing file pairs\S+ \(\d+ -> \d+ bytes\), and writes 9 more files/,
+  );
+  expect(text).toMatch(/State at \S+ s: coordinator map tasks 0\.\.23 done/);
+});
+
+test('lab 4A follows a request from its call to its result, without Raft', async () => {
+  const text = await timelineOf('rsm/leader-partition', 'K1');
+
+  expect(text).toMatch(/s0 submit \{op:dec\} is called: raft\.start returns \{index:3 /);
+  expect(text).toMatch(/s1 submit \{op:inc\} is called: raft\.start returns \{index:3 /);
+  expect(text).toMatch(/s0 applies \{op:inc\} at index 3.*s0 submit \{op:dec\} returns \{err:OK/);
+  expect(text).not.toContain('AppendEntries');
+});
+
+test('lab 4A shows a call that never returns, and the application of its request', async () => {
+  const text = await timelineOf('rsm/leader-failure', 'K7');
+
+  expect(text).toMatch(
+    /role candidate -> leader.*\(submit has not returned\).*applies \{op:inc\} at index 1/,
+  );
+});
+
+test('lab 4B shows what a restored snapshot did to the cited key', async () => {
+  const text = await timelineOf('kvraft/chaos-5', 'K37');
+
+  expect(text).toMatch(/restores the snapshot .*key (\w+) stays .* applies .*\1.* at index \d+/);
+});
+
+test('lab 5 shows the cited key and its shard before and after the deciding step', async () => {
+  const text = await timelineOf('shardkv/chaos-3', 'S29');
+
+  expect(text).toMatch(
+    /applies put \{key:(\w+) .*applies freezeShard .*key \1 \{[^}]+\} -> absent/,
+  );
+  expect(text).toMatch(/shard \d+ serving with [1-9]\d* keys? -> frozen with 0 keys/);
+});
+
+test('the failing event says what its node did', async () => {
+  const text = await timelineOf('mapreduce/early-exit', 'MR5');
+
+  expect(text).toMatch(/\* w\d receives reply .*exit.* from coordinator: exits/);
+});
