@@ -51,7 +51,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
       'never returns ErrMaybe',
       'The clerk returns ErrVersion for a retry whose first attempt was applied.',
     ),
-    shows: /> 120 \| return err;.*\{err:OK\} \(reply lost\)/,
+    shows: /> 120 \| return err;.*replies OK \(reply lost/,
   },
   'lab2-unsaved-put': {
     ...planted('does not save a put', 'The server replies to a put without saving it.'),
@@ -93,7 +93,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
       'installs a stale snapshot',
       'A follower installs a snapshot that is behind its commit index.',
     ),
-    question: /commitIndex: 182 -> 179/,
+    question: /commitIndex 182 -> 179/,
     shows: /raft-async\.ts:446 .*182 -> 179/,
   },
   'lab3-type-error': {
@@ -106,7 +106,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
       'A leader adopts a later term without stepping down.',
       'grade raft-async.ts --lab 3A --bail --jobs 1',
     ),
-    question: /\* s1 +term: 1 -> 2/,
+    question: /\* s1 +receives reply \{term:2/,
     shows: /raft-async\.ts:217 adoptTerm this\.currentTerm = term; \/\/ 1 -> 2/,
   },
   'lab4-forgotten-attempt': {
@@ -114,7 +114,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
       'forgets an earlier attempt',
       'The clerk returns ErrVersion although an earlier attempt may have been applied.',
     ),
-    shows: /isMaybe = attempt\.isMaybe;.*\(message lost\)/,
+    shows: /isMaybe = attempt\.isMaybe;.*misses put .*\(lost/,
   },
   'lab4-empty-snapshot': {
     ...planted('writes empty snapshots', 'A snapshot contains none of the keys.'),
@@ -126,27 +126,28 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
       'A deposed leader returns the result of another command at the same index.',
     ),
     question: '--field end --node s0 --from 2s',
-    shows: /operations\[s0\/1\/19\]\.end: undefined -> \{result:\{\}\} <- AppendEntries from s2/,
+    shows: /AppendEntries .*from s2: operations\[s0\/1\/19\]\.end undefined -> \{result:\{\}\}/,
   },
   'lab4-local-read': {
     command: 'run kvraft --servers 3 --time 3s --rate 10 --partition leader@1s..3s --bug K11',
     cause: 'A leader serves a get from its own state, which is stale.',
-    shows: /(s\d) put \{key:k1 [^}]*\} returns \{err:OK\}.*(?!\1)s\d get \{key:k1\} [^}]*ErrNoKey/,
+    shows:
+      /(s\d) receives put \{key:k1 .*replies OK.*(?!\1)s\d receives get \{key:k1\}[^}]*ErrNoKey/,
   },
   'lab5-frozen-write': {
     ...planted('writes to a frozen shard', 'A group accepts a put after it has frozen the shard.'),
-    question: /\* g\S+ +put .*version:4\} returns \{err:OK\}/,
-    shows: /sent the reply .*131 \| return \{ err: 'OK' \};/,
+    question: /\* g\S+ +applies put .*version:4\}/,
+    shows: /126 put if \(status === 'absent'\) .*\(frozen\).*131 put return \{ err: 'OK' \};/,
   },
   'lab5-empty-shard': {
     ...planted('moves an empty shard', 'A group returns no keys when it freezes a shard.'),
-    question: /freezeShard .*err:OK/,
-    shows: /142 \|.*Object\.entries\(own\.entries\) = \[\].*args = \{shard:7 /,
+    question: /applies freezeShard/,
+    shows: /:142 .*Object\.entries\(own\.entries\).*\[\]/,
   },
 
   'stall-lost-task': {
     ...planted('never reassigns a task', 'The task of a crashed worker stays assigned to it.'),
-    shows: /task:0 .*<- w2.*crash w2.*all steps below repeat.*kind:wait/,
+    shows: /map task 0 idle -> running on w2.*crash w2.*these steps repeat.*kind:wait/,
   },
   'stall-held-lock': {
     ...planted('does not unlock after a get', 'The handler of get returns with the mutex locked.'),
@@ -154,7 +155,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
   },
   'stall-election': {
     ...planted('needs too many votes', 'A candidate needs more votes than there are servers.'),
-    shows: /> 265 \|.*votes\.size = 2, peers\.length = 3/,
+    shows: / 265 \|.*votes\.size = 2, peers\.length = 3/,
   },
   'stall-every-copy': {
     ...planted('needs every copy', 'A leader commits an entry only if all servers have it.'),
@@ -170,7 +171,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
   },
   'stall-one-server': {
     ...planted('asks one server forever', 'The clerk never tries another server.'),
-    shows: /all steps below repeat .* s0 put .*ErrWrongLeader.*leader:4/,
+    shows: /these steps repeat: .* s0 receives put .*ErrWrongLeader.*leader:4/,
   },
 
   'protocol-abd': {
@@ -185,7 +186,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
       'kafka-101-3cb0a4',
       'A broker truncates its log to its high watermark, and then becomes the leader.',
     ),
-    shows: /s1 disk log\[3\] loses .*leader: s0 -> s1/,
+    shows: /s1 .*disk log\[3\] loses .*leader s0 -> s1/,
   },
   'protocol-fsync': {
     ...gallery(
@@ -199,7 +200,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
       'zab-epoch-4ab2da',
       'A follower crashes after it has stored the epoch, but not the history.',
     ),
-    shows: /s0 disk currentEpoch: 1 -> 3.*crash s0 after it saved currentEpoch/,
+    shows: /s0 .*disk currentEpoch 1 -> 3.*crash s0 after it saved currentEpoch/,
   },
   'protocol-deposits': {
     ...planted(
@@ -207,7 +208,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
       'The bank applies a retried deposit again.',
       'sweep deposits.scenario.ts --faults auto --bail --jobs 1',
     ),
-    shows: /deposit \{number:1 amount:10\} returns ok <- c0 \S+ #\d+ bank disk balance: 40 -> 50/,
+    shows: /deposit \{number:1 amount:10\} from c0: replies ok \S+ \d+ bank disk balance 40 -> 50/,
   },
   'protocol-paxos': {
     ...planted(
@@ -218,7 +219,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
   },
   'protocol-chain': {
     ...planted('applies an update twice', 'A server applies a resent update again.'),
-    shows: /(s1 updates \{updates:\[\{[^}]*sn:1\b.*){2}/,
+    shows: /(s1 receives updates \{updates:\[\{[^}]*sn:1\b.*){2}/,
   },
 
   'nodejs-forgotten-keys': {
@@ -248,7 +249,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
   },
   'go-forgotten-peer': {
     ...planted('leaves a peer out', 'The leader sends nothing to server 0.'),
-    shows: / s1 s2 Apply \{index:1/,
+    shows: / s1 s2 receives Apply \{index:1/,
   },
 
   'pass-run': {
@@ -257,7 +258,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
   },
   'pass-sweep': {
     command: 'sweep kv/chaos --impl kv-async.ts --count 5 --jobs 1',
-    shows: /5 seeds.*checked: the history is linearizable.*median per run/,
+    shows: /5 seeds.*checked the history is linearizable.*a typical seed/,
   },
   'pass-experiment': {
     command: 'run kv --time 3s --crash server@1s..2s',

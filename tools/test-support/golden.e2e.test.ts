@@ -28,7 +28,7 @@ function prepare({ planted }: GoldenCase, cwd: string): string | undefined {
 /** Replaces measured times, and the version and hash of the code. */
 function portable(output: string): string {
   return output
-    .replaceAll(/(took|simulated in|runs in) [\d.]+ s/g, '$1 <time>')
+    .replaceAll(/(took|simulated in|runs? in|failed in) [\d.]+ s/g, '$1 <time>')
     .replaceAll(/# faultlab .*/g, '# <version>')
     .replaceAll(/code [\da-f]{12}/g, 'code <hash>');
 }
@@ -49,9 +49,9 @@ async function failuresAfterFix({ planted }: GoldenCase, cwd: string): Promise<s
 
 /** Returns the command that asks a case's question about the run that a report describes. */
 function commandFor(question: string | RegExp, report: string): string {
-  const [, replay] = /Show an event: npx faultlab (.*) --event \d+/.exec(report) ?? [];
+  const [, replay] = /npx faultlab (replay .*) --event \d+/.exec(report) ?? [];
   if (typeof question === 'string') return `${replay} ${question}`;
-  const [, event] = new RegExp(` #(\\d+) .*${question.source}`).exec(report) ?? [];
+  const [, event] = new RegExp(`^ +[\\d.]* +(\\d+) .*${question.source}`, 'm').exec(report) ?? [];
   return `${replay} --event ${event ?? 'missing-from-the-report'}`;
 }
 
