@@ -86,7 +86,7 @@ const LEAKS: readonly (readonly [command: string, source: string, said: string])
     inServer("void env.sleep(1).then(() => Promise.reject(new Error('out of luck')));"),
     `CRASH kv/chaos seed 1 unhandled rejection digest DIGEST
     out of luck at stray.ts:5:49 ...
-     detected on server at T`,
+     in put, on server at 0.001 s`,
   ],
   [
     'run shared.scenario.ts',

@@ -37,7 +37,7 @@ test('explore says so if a seed fails without a change', async () => {
   const { code, out } = await faultlab('explore lock/chaos --bug LK1 --seed 5');
 
   expect(code).toBe(1);
-  expect(out).toMatch(/^VIOLATION {2}lock\/chaos {2}seed 5\n/);
+  expect(out).toMatch(/^VIOLATION {2}lock\/chaos {2}seed 5 {2}digest /);
   expect(out).toMatch(/The run fails without any change\.\n$/);
 });
 

@@ -83,7 +83,8 @@ describe.skipIf(!hasGo || process.platform === 'win32')('a failure of a service'
   test('traces only the first 10 s of a long stall', async () => {
     const text = (await explain({}, 'OutdatedDelete', 150_000)).get('TestOutdatedDelete5A')!;
     const [, since, end] = /only waits from (\S+) s on, so the trace ends at (\S+) s/.exec(text)!;
-    const lastS = Math.max(...[...text.matchAll(/^ +(\d+\.\d{3}) /gm)].map(([, s]) => Number(s)));
+    // The steps of a loop have their times in its heading.
+    const lastS = Math.max(...text.match(/(?<=^ +|until )\d+\.\d{3}/gm)!.map(Number));
 
     expect(Number(end) - Number(since)).toBeCloseTo(10);
     expect(lastS).toBeGreaterThan(Number(since));
