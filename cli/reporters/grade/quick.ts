@@ -8,7 +8,7 @@ import {
 } from '../../../tools/grade/grade-rows.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
 import { clean, visible } from '../../../framework/report/text/fold.ts';
-import { seconds, wrap } from '../../../framework/report/text/run.ts';
+import { counted, seconds, wrap } from '../../../framework/report/text/run.ts';
 import { print } from '../../terminal/output.ts';
 import { ProgressLine } from '../../terminal/progress.ts';
 import { pageWidth } from '../../../framework/report/text/node-width.ts';
@@ -102,7 +102,7 @@ export class QuickReporter implements Reporter {
       return;
     }
     const command = `npx faultlab grade ${quoted(grade.file)}${this.options}`;
-    print(`${grade.runs} runs in ${seconds(grade.elapsedMs)}.`);
+    print(`${counted(grade.runs, 'run')} in ${seconds(grade.elapsedMs)}.`);
     if (grade.exitCode === ExitCode.violation) print(`After a fix: ${command} --only-failed`);
     else if (grade.exitCode === ExitCode.asExpected)
       print(`For more seeds and a score: ${command} --count 10`);
