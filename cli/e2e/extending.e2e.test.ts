@@ -129,7 +129,7 @@ test("a loop in the added operation's step is a hang", () => {
   const variables = { STEP_LOOPS: '1', FAULTLAB_HANG_MS: '300' };
   const { code, text } = node('cli/faultlab.js run kv --seed 1 --no-shrink', variables);
 
-  expect(text).toMatch(/an operation's step ran for [^]*kv-operations\.ts:\d+/);
+  expect(text).toMatch(/an operation's step reached the limit of [^]*kv-operations\.ts:\d+/);
   expect(code).toBe(1);
 });
 

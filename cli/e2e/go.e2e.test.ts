@@ -86,7 +86,9 @@ test.skipIf(!hasGo)('grade fails a test that hangs, and says why it skips the re
   });
   const options = { cwd: here, env: { FAULTLAB_HANG_MS: '1000' } };
   const { code, out } = await run(['grade', module, '--lab', '3A', '--jobs', '2'], options);
-  expect(out).toMatch(/^FAIL {2}TestInitialElection3A {2}seed 1\n.* an\s+infinite\s+loop$/m);
+  expect(out).toMatch(
+    /^FAIL {2}TestInitialElection3A {2}seed 1\n.*\s+suggests\s+an\s+infinite\s+loop$/m,
+  );
   expect(out).toMatch(/official tests: [12] failed, [12] not run \(an earlier run did not end\)/);
   expect(code).toBe(1);
   rmSync(here, { recursive: true });
