@@ -122,6 +122,19 @@ describe('a job over files', () => {
     expect(out).toContain('Your map or reduce may depend on the order');
   });
 
+  test('suspects the combiner, and not map or reduce, if the application has one', async () => {
+    const source = `export const application = {
+      map: () => [{ key: 'k', value: 'x' }, { key: 'k', value: 'x' }],
+      reduce: (_key, values) => String(values.length),
+      combine: (_key, values) => String(values.length),
+    };`;
+    writeFileSync(join(folder, 'combiner.ts'), source);
+    const { out } = await faultlab('run mapreduce --impl combiner.ts --loss 0 --time 1s --json');
+
+    expect(out).toContain('your combine may change the result');
+    expect(out).not.toContain('map or reduce');
+  });
+
   test('accepts a custom application', async () => {
     const run = 'run mapreduce/word-count --input in/1.txt --impl app.ts --out lengths';
 
