@@ -134,7 +134,7 @@ const cases: BrokenCase[] = [
     scenario: 'mapreduce/wc',
     layers: forgetful,
     check: OUTPUT,
-    says: /has \d+ lines, and the expected output has \d+\. .* line \d+ is .* instead of /,
+    says: /line \d+ is .* instead of .*\. It has \d+ lines instead of \d+/,
   },
   {
     broken: 'a worker that writes an extra line',
