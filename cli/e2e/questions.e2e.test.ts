@@ -228,7 +228,7 @@ test('--grep finds names and values, but not the words around them', async () =>
   expect((await faultlab('replay desk.ts --grep replies --json')).out).toBe('');
 });
 
-test('--grep --json gives the sender of a request and the start of a call as the cause', async () => {
+test("--grep --json gives a request's sender or a call's start as the cause", async () => {
   const { out } = await faultlab('replay kv/reliable-put --grep put --json');
   const lines = out
     .trim()

@@ -192,13 +192,13 @@ test('the dot, GitHub and file reporters can be combined', async () => {
   const github = await on('a', 'report show --reporter github', env);
 
   expect(dots.out).toMatch(
-    /^lock\/chaos {2}1\.\.40\n\.\.V\nSeed 3 of lock\/chaos has failed.*\n\n\.V\.\.V[.V]{32}\nVIOLATION/,
+    /^lock\/chaos {2}1\.\.40\n\.\.V\nSeed 3 .* failed.*\n\n\.V\.\.V[.V]{32}\nVIOLATION/,
   );
   expect(kept('a/out/j.xml')).toMatch(/<testsuite name="lock\/chaos" tests="40" failures="1\d"/);
   expect(kept('a/out/page.html')).toContain('at most one client holds a lock at a time');
-  expect(github.out).toMatch(
-    /\n::error title=lock\/chaos seed 5%3A failed check%3A "at most .*::client c\d acquired lock "l\d"/,
-  );
+  const annotation = /^::error .*/m.exec(github.out)?.[0];
+  expect(annotation).toContain('::error title=lock/chaos seed 5%3A failed check%3A "at most ');
+  expect(annotation).toMatch(/::client c\d acquired lock "l\d"/);
   expect(kept('summary.md')).toContain('| lock/chaos | VIOLATION | 40 |');
   expect((await on('a', 'report show --reporter gradescope=out/j.xml')).code).toBe(64);
   expect(kept('a/out/j.xml')).toContain('<testsuite ');

@@ -40,7 +40,7 @@ describe('user code', () => {
     expect(code).toBe(0);
   });
 
-  test('an implementation passes, and the rerun command includes its path, and the plan its hash', async () => {
+  test('an implementation passes; the command has its path, and the plan its hash', async () => {
     const impl = 'examples/kv-async.ts';
     const { code, out } = await faultlab(`run lock/chaos --impl ${impl} --json`);
     const { verdict, repro } = JSON.parse(out) as Record<string, string>;
