@@ -8,7 +8,8 @@ import { exitCodeOf, ExitCode } from '../../framework/harness/judge/exit-code.ts
 import { runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';
 import {
   counted,
-  failureBlock,
+  failureFoot,
+  failureHead,
   gapLines,
   seconds,
   verdictText,
@@ -154,12 +155,13 @@ async function printFailure(runs: Runs, { plan, changed, ways, json }: Failure):
   const folder = writeRun(target, report);
   if (json) printJson({ ...report.result, ways, folder });
   else {
-    print(failureBlock(report.result, folder, textWidth()));
+    print(failureHead(report.result, textWidth()).join('\n'));
     const faults = changed.faults.slice(plan.faults.length).map((fault) => faultLine(fault, plan));
     const messages = changed.overrides.slice(plan.overrides.length).map(overrideLine);
     const changes = [...faults, ...messages].map((line) => `     ${line}`);
     if (changes.length === 0) print('   The run fails without any change.');
     else print([`   Variant ${ways} is the first that fails. Its changes:`, ...changes].join('\n'));
+    print(failureFoot(report.result, folder, textWidth()).join('\n'));
   }
   return exitCodeOf(report.result);
 }
