@@ -6,7 +6,7 @@ import {
   traceViewChange,
   type ViewedItem,
 } from '../../framework/harness/record/layer-call.ts';
-import { coordinatorSource } from '../state-sources.ts';
+import { coordinatorSource } from './coordinator-source.ts';
 
 /**
  * All tasks are read after each event, so a larger job would take time in proportion to their

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ClusterState } from '../../framework/harness/index.ts';
-import { electionPanel, type RaftFields } from './cluster-view.ts';
+import { electionPanel } from './cluster-view.ts';
+import type { RaftFields } from './raft-look.ts';
 import { raftWords } from './message-labels.ts';
 
 test.each([

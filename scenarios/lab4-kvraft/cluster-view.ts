@@ -7,7 +7,8 @@ import {
   type StoredEntry,
 } from '../../framework/harness/index.ts';
 import { clientLook, keyRequests, scriptedClient } from '../lab2-kv/cluster-view.ts';
-import { logGrid, narrateRaft, raftLook, type RaftFields } from '../lab3-raft/cluster-view.ts';
+import { logGrid, narrateRaft } from '../lab3-raft/cluster-view.ts';
+import { raftLook, type RaftFields } from '../lab3-raft/raft-look.ts';
 
 /**
  * Three replicas without faults, and two clients: one reads a key, and the other writes it twice.

@@ -14,7 +14,7 @@ import {
   operationsPanel,
   scriptedClient,
 } from '../lab2-kv/cluster-view.ts';
-import { narrateLeadership, raftLook, type RaftFields } from '../lab3-raft/cluster-view.ts';
+import { narrateLeadership, raftLook, type RaftFields } from '../lab3-raft/raft-look.ts';
 
 /** A change of a shard's state in one group. The scenario sends these to the viewer as `shards`. */
 export interface ShardChange extends Pick<ShardView, 'status' | 'num'> {

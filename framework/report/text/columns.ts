@@ -4,7 +4,8 @@ import { Gutter } from './gutter.ts';
 import type { Messages } from '../../explain/trace/messages.ts';
 import { clean, cut, fold, padded } from './fold.ts';
 import { linesFor, rule, type TraceForm } from './trace-form.ts';
-import { paintOf, wordsOf } from '../../explain/trace/words.ts';
+import { wordsOf } from '../../explain/trace/words.ts';
+import { paintOf } from './record-colours.ts';
 import { NodeStatuses } from '../trace/statuses.ts';
 
 /** The minimum width of a node's column in characters, including its vertical line and gaps. */

@@ -4,7 +4,8 @@ import { Gutter } from './gutter.ts';
 import type { Messages } from '../../explain/trace/messages.ts';
 import { clean, cut, fold, padded, widthOf } from './fold.ts';
 import { linesFor, rule, type TraceForm } from './trace-form.ts';
-import { paintOf, wordsOf } from '../../explain/trace/words.ts';
+import { wordsOf } from '../../explain/trace/words.ts';
+import { paintOf } from './record-colours.ts';
 
 /** Maximum width of the column of node names. */
 const MAX_NAME = 16;

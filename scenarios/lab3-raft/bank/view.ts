@@ -12,7 +12,8 @@ import {
   type NodeState,
   type StoredEntry,
 } from '../../../framework/harness/index.ts';
-import { electionPanel, logGrid, narrateRaft, raftLook, type RaftFields } from '../cluster-view.ts';
+import { electionPanel, logGrid, narrateRaft } from '../cluster-view.ts';
+import { raftLook, type RaftFields } from '../raft-look.ts';
 import { paymentText, type Account, type Payment } from './account.ts';
 import type { PayReply, Progress, SavedState } from './server.ts';
 
