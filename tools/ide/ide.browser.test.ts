@@ -88,7 +88,7 @@ describePages('the page of the labs', (pages) => {
     expect(await page.locator('.cm-focused .cm-activeLineGutter').innerText()).toBe('1');
     const timeline = (await page.locator('.report .from-end').boundingBox())!;
     expect(timeline.y + 100).toBeLessThan(page.viewportSize()!.height);
-    await page.getByRole('button', { name: /last\.c0: \d -> 1/ }).click();
+    await page.getByRole('button', { name: /last\.c0 \d -> 1/ }).click();
     await page.getByRole('button', { name: /^state\.last\["c0"\] = [23]$/ }).click();
     await page.getByRole('button', { name: /^Why state\.last.*deposits\.ts:12/ }).waitFor();
     expect(await problemsIn(page)).toEqual([]);
@@ -123,7 +123,9 @@ describePages('the page of the labs', (pages) => {
     await replaceCode(BOX_OFFICE);
     await expectResult('Read rule 1 of lab 0B');
     await page.locator('.values', { hasText: 'free <= 0 is false' }).waitFor();
-    expect(await page.locator('.report .timeline').innerText()).toContain('sell returns true');
+    expect(await page.locator('.report .timeline').innerText()).toContain(
+      'receives sell from c4: replies true',
+    );
     await button(/^Console \(\d\)$/).click();
     await page
       .locator('.console')

@@ -37,10 +37,10 @@ describePages('the page of a stall', (pages) => {
     const page = await pages.open(readFileSync(join(cwd, 'page.html'), 'utf8'));
     const text = (selector: string) => expect.poll(() => page.locator(selector).innerText());
 
-    await text('.moments > .is-current').toContain('book {id:59} returns OK');
+    await text('.moments > .is-current').toContain('receives book {id:59} from client: replies OK');
     await text('.from-end').not.toContain('{id:30}');
     await page.locator('.moment[aria-expanded]').click();
-    await text('.from-end').toMatch(/\{id:30\}[^]*\{id:59\}[^]*all steps below repeat/);
+    await text('.from-end').toMatch(/\{id:30\}[^]*\{id:59\}[^]*these steps repeat/);
 
     await page.getByRole('button', { name: 'More controls' }).click();
     await page.locator('#search').fill('book {id:60}');

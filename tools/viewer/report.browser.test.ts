@@ -40,8 +40,10 @@ describePages('the page of a failure', (pages) => {
     const report = await faultlab(cwd, `run kvraft ${options}`);
     const page = await view(cwd);
 
-    const [shrinking] = /This is a shrunk run.*?fault times\./.exec(oneLine(report))!;
-    expect(oneLine(await page.locator('#violation').innerText())).toContain(shrinking);
+    const [shrinking] = /This is a shrunk run.*?than the options say\./.exec(oneLine(report))!;
+    const card = oneLine(await page.locator('#violation').innerText());
+    expect(card).toContain(shrinking);
+    expect(card).toContain(/Not shown: .*?\./.exec(oneLine(report))![0]);
     const [, slow] = /(s\d) lags/.exec(report)!;
     expect(await page.locator('.failed-state').innerText()).toContain(`${slow} `);
     const source = await page.locator('.source').innerText();

@@ -117,7 +117,8 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     if (shown === undefined || interrupted.aborted) return ExitCode.interrupted;
     if (original !== undefined) {
       const plan = withoutLatest(shrunk === undefined ? join(what, UNSHRUNK) : file!);
-      page = pageOf(shown, [], { original: originalOf(shown, original, plan, runs) });
+      const { sizes } = runs.info;
+      page = pageOf(shown, [], { original: originalOf(shown, original, plan, runs), sizes });
     } else page = drift === undefined ? pageOf(shown) : driftedPage(shown, file, drift.text);
   } finally {
     await runs.close();
@@ -225,10 +226,17 @@ function writePage({ html, report }: ViewedRun, out: string, options: ViewComman
   }
 }
 
+interface PageExtras {
+  readonly ownViews?: readonly View[];
+  readonly original?: PageReport;
+  /** The scenario's parameters that count nodes. */
+  readonly sizes?: readonly string[];
+}
+
 function pageOf(
   report: PageReport,
   remarks: readonly string[] = [],
-  { ownViews, original }: { ownViews?: readonly View[]; original?: PageReport } = {},
+  { ownViews, original, sizes }: PageExtras = {},
 ): ViewedRun {
   const { scenario, seed, verdict } = report.result;
   const { length } = report.trace.numbers.event;
@@ -245,7 +253,7 @@ function pageOf(
   const data = runPage(report, views, remarks, {
     whyReadOnly: isLocal ? NEEDS_SERVER : obstacle,
     version: original && 'shrunk',
-    shrinking: original && shrinkingOf(report, original),
+    shrinking: original && shrinkingOf(report, original, sizes),
     original:
       original && runPage(original, views, [], { version: 'original', whyReadOnly: ONLY_SHRUNK }),
   });
@@ -257,11 +265,11 @@ function pageOf(
 }
 
 /** Returns the sentence with which the terminal's report describes a shrunk run. */
-function shrinkingOf(shrunk: JobReport, original: JobReport): string {
+function shrinkingOf(shrunk: JobReport, original: JobReport, sizes?: readonly string[]): string {
   const sizeOf = ({ plan, result, injected }: JobReport): PlanSize =>
     planSize(plan!, { events: result.events, injected });
-  const sizes = { before: sizeOf(original), after: sizeOf(shrunk) };
-  return shrinkingText({ plan: shrunk.plan!, ...sizes }, original.plan);
+  const counts = { before: sizeOf(original), after: sizeOf(shrunk) };
+  return shrinkingText({ plan: shrunk.plan!, ...counts }, original.plan, sizes);
 }
 
 /** Returns the reason why no page can change a simulated run, or undefined if there is none. */

@@ -9,7 +9,7 @@ import {
   type TimelineLine,
   type TimelineState,
 } from '../../explain/timeline/timeline.ts';
-import { withLines } from '../../explain/timeline/lines.ts';
+import { footnoteOf, withLines } from '../../explain/timeline/lines.ts';
 import { lastEventAt } from '../step/run-events.ts';
 import { namedValuesText } from '../trace/code-words.ts';
 
@@ -37,6 +37,8 @@ export interface PageExplanation {
   readonly introductions?: readonly string[];
   /** The timeline and the excerpts, in the order of time. The loop of a stall follows its stem. */
   readonly moments: readonly PageMoment[];
+  /** Says what the timeline leaves out. Default: nothing. */
+  readonly footnote?: string;
   readonly states: readonly TimelineState[];
   /** The other code on which the failure depends, the nearest first. */
   readonly trail: readonly PageMoment[];
@@ -69,7 +71,8 @@ export function pageExplanation(report: JobReport): PageExplanation {
   // The causes of a failure may lie outside a window.
   if (report.picture?.window) return NONE;
   try {
-    const { lines, states, introductions } = failureTimeline(report, { hiddenLines: HIDDEN_LINES });
+    const timeline = failureTimeline(report, { hiddenLines: HIDDEN_LINES });
+    const { lines, states, introductions } = timeline;
     const { findings, stacks, excerpts, trail } = explainCode(report);
     const hasLoop = lines.some(({ startsLoop }) => startsLoop);
     const stallEvent = hasLoop ? stallEventOf(report) : undefined;
@@ -85,6 +88,7 @@ export function pageExplanation(report: JobReport): PageExplanation {
       stallEvent,
       introductions,
       moments,
+      footnote: footnoteOf(timeline),
       states,
       trail: trail.map(excerptMoment),
     };

@@ -358,6 +358,15 @@ test('the story omits a fault that matched no node', () => {
   expect(faults.map(({ text }) => text)).toEqual(['crash s0']);
 });
 
+test('the summary leaves out the calls that every request makes between layers', () => {
+  const call = (text: string, isRoutine: boolean): Given => {
+    return { kind: 'log', node: 's0', label: 'layer call', text, payload: { isRoutine } };
+  };
+  const printed: Given = { kind: 'log', node: 's0', text: 'hello' };
+  const { story } = runModel(dataOf([call('applies', true), call('submit', false), printed]));
+  expect(story.map(({ text }) => text)).toEqual(['submit', 'hello']);
+});
+
 test('of several violations the one that the result names is shown', () => {
   const base = reportOf([1, 2, 3].map((event) => ({ event, node: 's0' })));
   const lines = [10, 30].map((timeUs) => ({ timeUs, who: 'c0', text: 'get' }));

@@ -1,5 +1,6 @@
 import { failureLine } from '../../../framework/report/failed-check.ts';
 import type { View } from '../../../framework/harness/pack/view.ts';
+import { layerCallOf } from '../../../framework/harness/record/layer-call.ts';
 import type { FaultSpan } from '../../../framework/explain/trace/fault-spans.ts';
 import type { Failure } from './failure.ts';
 import { REPLY } from '../../../framework/explain/trace/messages.ts';
@@ -94,6 +95,8 @@ function recorded(data: RunData, flights: Flights, faults: readonly FaultSpan[])
     if (kind === undefined) continue;
     const record = data.record(i);
     const { label, timeUs, node: who = '', text = '' } = record;
+    // Every request makes such calls, so they would bury the lines that the code has printed.
+    if (layerCallOf(record)?.isRoutine === true) continue;
     if (kind === 'fault' && text !== '' && faultStartedBy(faults, record) === undefined) continue;
     if (kind === 'repair') {
       const ended = faults.find(({ id, untilUs }) => id === label && untilUs === timeUs);

@@ -41,7 +41,7 @@ export function FailedState({ app }: { readonly app: RunApp }): VNode | null {
   const panel =
     logs ??
     panels.find(({ kind, content }) => kind !== 'intervals' && mentions(content, focus)) ??
-    panels.find(({ kind }) => OVERVIEWS.has(kind));
+    panels.find(({ kind, content }) => OVERVIEWS.has(kind) && hasItems(content));
   if (panel === undefined) return null;
   const { kind, title, content, indexes } = panel;
   const Component = PANEL_COMPONENTS[kind];
@@ -58,6 +58,10 @@ export function FailedState({ app }: { readonly app: RunApp }): VNode | null {
       {(width) => <Component {...props} width={width - MARGIN_PX} />}
     </Box>
   );
+}
+
+function hasItems(content: object): boolean {
+  return Object.values(content).some((list) => Array.isArray(list) && list.length > 0);
 }
 
 function mentions(content: unknown, { data }: Focus): boolean {

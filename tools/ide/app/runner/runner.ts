@@ -110,7 +110,7 @@ async function explainShrunk(
     ...again.details(),
     plan: original,
     shrunk: { plan, result },
-    shrinking: shrinkingText(shrunk, original),
+    shrinking: shrinkingText(shrunk, original, target.info.sizes),
   };
 }
 
