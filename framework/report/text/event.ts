@@ -9,6 +9,7 @@ import { Exchanges } from '../../explain/timeline/exchanges.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
 import { isNodeStart } from '../../explain/code/run-index.ts';
 import { layerCallOf } from '../../harness/record/layer-call.ts';
+import { OMITTED_ELEMENT } from '../../harness/value-text.ts';
 import {
   NO_RECORDING,
   type RecordedEvent,
@@ -178,7 +179,16 @@ function more(record: TraceRecord, width: number): string[] {
     ...(cause === event
       ? []
       : [cause === 0 ? 'scheduled during setup' : `caused by event ${cause}`]),
-    ...(payload === undefined ? [] : [toJson(payload)]),
+    ...(payload === undefined ? [] : [payloadText(payload)]),
   ];
   return details.flatMap((text) => fold(text, width - 8).map((line) => pc.dim(`        ${line}`)));
+}
+
+/** Formats a payload as JSON, with a count in place of the elements that were not recorded. */
+function payloadText(payload: unknown): string {
+  const element = `,${toJson(OMITTED_ELEMENT)}`;
+  return toJson(payload).replaceAll(
+    new RegExp(`(?:${element}){2,}(?=])`, 'g'),
+    (omitted) => `,… ${omitted.length / element.length} more`,
+  );
 }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { watchRaft } from '../../../../scenarios/lab3-raft/node-go-watch.ts';
+import { eventLines } from '../../../report/text/event.ts';
 import { NO_CODE } from '../../record/code-tables.ts';
 import { parseTestOutput } from '../test-output.ts';
 import { convertTrace } from './convert-trace.ts';
@@ -55,4 +56,20 @@ test('the trace of lab 1 says which worker got a task, and that it exited', asyn
     { from: 'coordinator', to: 'worker2', payload: { task: 3 } },
     { node: 'worker2', label: 'exits with status 1 at mr/worker.go:7 (Worker)' },
   ]);
+});
+
+test('an event counts the elements of a list that the tracer has left out', async () => {
+  const value = { Keys: ['', ...Array<string>(11).fill('k'), '', '', ''] };
+  const records = [
+    { kind: 'start', owner: -1, server: 'worker1' },
+    { kind: 'call', owner: -1, end: '', method: 'Coordinator.Ask', value, stack: [] },
+  ].map((one) => ({ ...one, ns: 0, call: 1 }) as RawRecord);
+  const context = { module: '6.5840', fields: undefined, watch: watchRaft, code: NO_CODE };
+  const { trace } = await convertTrace(records, context);
+  const { event, payload } = trace.records.find(({ kind }) => kind === 'send')!;
+
+  expect(payload).toHaveProperty('keys.length', 15);
+  expect(eventLines(trace, event, event, 200).join('\n')).toContain(
+    `{"keys":[""${',"k"'.repeat(11)},… 3 more]}`,
+  );
 });

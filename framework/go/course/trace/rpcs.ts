@@ -1,6 +1,7 @@
 /** Converts the raw records of RPCs to sends, deliveries and losses. */
 import type { MessageId } from '../../../harness/pack/diagnosis.ts';
 import { withPaperNames } from '../../wasm/raft-fields/paper-names.ts';
+import { withOmitted } from './omitted-elements.ts';
 import { nodeName, studentFrames, type RawRecord } from './raw-trace.ts';
 import { WAKE_US, type Actor, type RecordDetails, type TraceBuilder } from './trace-builder.ts';
 
@@ -175,11 +176,11 @@ export function messageIdOf({ sendEvent = 0, to, method, n }: Rpc): MessageId {
 }
 
 function requestOf({ caller, to, method, n, args }: Rpc): Omit<RecordDetails, 'kind'> {
-  return { label: method, from: caller.node, to, n, payload: args };
+  return { label: method, from: caller.node, to, n, payload: withOmitted(args) };
 }
 
 function replyOf({ caller, to, method, n, reply }: Rpc): Omit<RecordDetails, 'kind'> {
-  return { label: `${method}.reply`, from: to, to: caller.node, n, payload: reply };
+  return { label: `${method}.reply`, from: to, to: caller.node, n, payload: withOmitted(reply) };
 }
 
 /** Returns a field of an RPC's arguments or reply. The name starts with a lower-case letter. */
