@@ -16,7 +16,7 @@ beforeAll(() => {
   vi.useFakeTimers();
   const write = (text: string): boolean => written.push(text) > 0;
   for (const stream of streams) Object.assign(stream, { isTTY: true, write });
-  watchTerminal('working');
+  watchTerminal('working', true);
 });
 beforeEach(() => {
   setIdle(false);
@@ -50,8 +50,10 @@ test('the line has the most exact status, with its age', async () => {
   expect(outputWithin(100)).toEqual([`${ERASE}working (for 7 s)`]);
 });
 
-test('an unfinished line of output is not overwritten', () => {
+test.each([true, false])('an unfinished line is not overwritten (stdout.isTTY: %s)', (isTTY) => {
+  process.stdout.isTTY = isTTY;
   process.stdout.write('..');
+  process.stdout.isTTY = true;
   const shown = outputWithin(1100).join('');
   expect(shown).toContain('working');
   expect(shown).not.toContain('\r');

@@ -3,6 +3,7 @@
  * gets one line, which any further output erases. A pipe gets the status of a {@link ProgressLine}
  * at long intervals.
  */
+import { fstatSync } from 'node:fs';
 
 /** A terminal shows the progress once the command has been silent for this long, in ms. */
 const SILENCE_MS = 1000;
@@ -51,16 +52,18 @@ const terminal = {
  * Starts to show progress if stderr is a terminal. It intercepts all output, so that no caller has
  * to erase the line first.
  * @param activity the text for the time in which nothing more exact is known
+ * @param isPiped true if stdout is a pipe, whose reader, such as `tee`, may print on the terminal
  */
-export function watchTerminal(activity: string): void {
+export function watchTerminal(activity: string, isPiped?: boolean): void {
   if (!process.stderr.isTTY) return;
+  const mayReachTerminal = isPiped ?? fstatSync(1).isFIFO();
   steps = [{ text: activity, sinceMs: performance.now() }];
   terminal.write = process.stderr.write.bind(process.stderr);
   for (const stream of [process.stdout, process.stderr]) {
     const write = stream.write.bind(stream) as (...args: unknown[]) => boolean;
     stream.write = (output: string | Uint8Array, ...rest: unknown[]): boolean => {
       erase();
-      if (stream.isTTY && output.length > 0) {
+      if ((stream.isTTY || mayReachTerminal) && output.length > 0) {
         terminal.writtenMs = performance.now();
         terminal.isAtLineStart = output.at(-1) === '\n' || output.at(-1) === '\n'.charCodeAt(0);
       }
