@@ -1,5 +1,7 @@
 /** Describes what a node did in the event in which a run has failed. */
 import type { RunResult } from '../../harness/judge/result.ts';
+import { TICK_LABEL } from '../../../sim/machine/lab-invariant.ts';
+import type { TraceRecord } from '../../../sim/index.ts';
 import { isNodeStart } from '../code/run-index.ts';
 import { localEventWords, messageName } from '../trace/event-words.ts';
 import { isArrival, REPLY } from '../trace/messages.ts';
@@ -19,13 +21,20 @@ export function failingEventFacts(
     fact.isCited === true && fact.timeUs === timeUs && fact.nodes.includes(node);
   const record = past.events.get(event);
   if (!isCited || node === 'tester' || record === undefined || facts.some(isShown)) return [];
+  const fact = { type: 'failure' as const, event, timeUs, nodes: [node], isCited };
+  if (record.label === TICK_LABEL)
+    return [{ ...fact, text: () => 'is unchanged, and only time has passed' }];
+  // The event may be a timer of the test that has crashed the node.
+  const isCrash = (one: TraceRecord): boolean =>
+    one.event === event && one.kind === 'crash' && one.node === node;
+  if (record.node !== node && past.records.some(isCrash))
+    return [{ ...fact, text: () => 'crashes' }];
   const trigger = exchanges.causeOf(event);
   const cause = (room: number): string =>
     trigger && isNodeStart(trigger) ? '' : exchanges.causeText(trigger, room);
   // A node that only runs the check has no part in the failure.
   const hasActed = facts.some(({ nodes, sender }) => sender === node || nodes.includes(node));
   if (verdict !== 'crash' && !hasActed && cause(0) === '') return [];
-  const fact = { type: 'failure' as const, event, timeUs, nodes: [node], isCited };
   if (verdict === 'crash') return [{ ...fact, cause, text: () => 'throws the error' }];
   if (subject?.['exitEvent'] === event) return [{ ...fact, cause, text: () => 'exits' }];
   const sent = past.records.findLast(
