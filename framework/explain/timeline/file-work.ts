@@ -5,6 +5,7 @@ import { nameText } from '../../harness/value-text.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 import type { Exchanges } from './exchanges.ts';
 import { isWhole, timeText, type Fact, type Past } from './fact.ts';
+import { wipedBy } from './faults.ts';
 
 /** What a node's consecutive writes have done to one file. Sizes are undefined if it is absent. */
 interface FileChange {
@@ -47,8 +48,13 @@ export function fileWorkFacts(past: Past, exchanges: Exchanges): Fact[] {
   const open = new Map<string | undefined, Series>();
   /** The size of each file, by its disk and its name. */
   const sizes = new Map<string, number | undefined>();
+  /** The nodes that will restart with an empty disk. */
+  const wiped = new Set<string | undefined>();
   for (const record of past.records) {
     const { kind, label, node, payload, text = '' } = record;
+    for (const id of wipedBy(record)) wiped.add(id);
+    if (kind === 'restart' && wiped.delete(node))
+      for (const place of sizes.keys()) if (place.startsWith(`${node} `)) sizes.delete(place);
     if (kind === 'send' || kind === 'crash') open.delete(node);
     if (kind !== 'save' || !CALLS.has(label)) continue;
     const { file, to = file } = (label === 'rename' ? payload : { file: payload }) as Move;

@@ -607,3 +607,18 @@ test('a paused server does not seem to answer during its pause', async () => {
     's receives put 1 from c: replies ok',
   ]);
 });
+
+test('a bulk file that a wipe has erased is created again', async () => {
+  const faults: FaultAction[] = [
+    { id: 'wipe', kind: 'crash', node: 's', wipe: true, atMs: 15, untilMs: 16 },
+  ];
+  const focus = { timelineStyle: { hasBulkFiles: true } };
+  const lines = await timelineOf(append, ['a', 'b', 'c'], { faults, focus });
+
+  const writes = lines.flatMap((line) => /(creates|appends to) .*/.exec(line)?.[0] ?? []);
+  expect(writes).toEqual([
+    'creates log (4 bytes)',
+    'creates log (4 bytes)',
+    'appends to the existing file log (4 -> 8 bytes)',
+  ]);
+});
