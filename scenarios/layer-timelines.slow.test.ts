@@ -5,6 +5,10 @@ import { falseLines } from '../framework/explain/testing/false-lines.ts';
 import type { JobReport } from '../framework/harness/job/job.ts';
 import { failureTimelineLines } from '../framework/report/text/failure-timeline.ts';
 import { Registry } from '../framework/harness/pack/registry.ts';
+import type { RunResult } from '../framework/harness/judge/result.ts';
+import { nodeHost } from '../framework/harness/run/node-host.ts';
+import { Trace, World } from '../sim/index.ts';
+import { MachineTrace, UNSHARDED } from './lab4-kvraft/machine-trace.ts';
 import { packs } from './catalogue.ts';
 import { userModules } from './node-catalogue.ts';
 import { Target } from '../framework/harness/load/node-target.ts';
@@ -74,4 +78,23 @@ test('the failing event says what its node did', async () => {
   const text = await timelineOf('mapreduce/early-exit', 'MR5');
 
   expect(text).toMatch(/\* w\d receives reply .*exit.* from coordinator: exits/);
+});
+
+test('a request that is a string and has no index is not mistaken for a restore', async () => {
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace });
+  const entries = new Map([['old', { value: 'x', version: 1 }]]);
+  world.addNode('s0', () => {
+    const tracing = { log: '', isRoutine: true, data: UNSHARDED };
+    const machine = new MachineTrace(world, 's0', { view: () => ({ entries }) }, tracing);
+    const put = (): unknown => entries.set('new', { value: 'y', version: 1 });
+    machine.applying('put new y', undefined, put, () => 'OK');
+  });
+  await world.run({ untilMs: 1 });
+  const subject = { key: ['new', 'old'], event: 1 };
+  const result = { verdict: 'violation', subject } as Partial<RunResult> as RunResult;
+  const text = failureTimelineLines({ result, trace: trace.toColumns() }, 200).join(' ');
+
+  expect(text).toContain('key new absent -> {value:y version:1}');
+  expect(text).not.toContain('key old');
 });

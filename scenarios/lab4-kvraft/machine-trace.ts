@@ -115,7 +115,8 @@ export class MachineTrace {
       run();
     } finally {
       const items = this.itemsSince(before, [], true);
-      traceLayerCall(this.world, this.node, () => ({ name: 'restores the snapshot', args, items }));
+      const call = { name: 'restores the snapshot', args, items, hasAllKeys: true };
+      traceLayerCall(this.world, this.node, () => call);
     }
   }
 

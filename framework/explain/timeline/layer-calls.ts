@@ -171,15 +171,13 @@ function applicationTest({ input, invokedUs, completedUs }: HistoryLine): (step:
 
 /** Returns the items of a step's view that the failure's subject names. */
 function itemsOf({ subject }: Past, { call }: Step): ViewedItem[] {
-  const { items = [], index, entry } = call;
-  // A restore lists every key, so a key that it lacks is absent before and after it.
-  const isRestore =
-    call.items !== undefined && typeof call.args === 'string' && (index ?? entry) === undefined;
+  const { items = [] } = call;
+  const isWhole = call.items !== undefined && call.hasAllKeys === true;
   const named = new Map(subject.data.map((one) => [one.join(' '), one]));
   return [...named.values()].flatMap(([kind, id]) => {
     const item = items.find((one) => one.kind === kind && one.id === id);
     return (
-      item ?? (isRestore && kind === 'key' ? { kind, id, before: undefined, after: undefined } : [])
+      item ?? (isWhole && kind === 'key' ? { kind, id, before: undefined, after: undefined } : [])
     );
   });
 }
