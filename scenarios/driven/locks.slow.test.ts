@@ -66,3 +66,9 @@ test('an invariant sees the calls of a lock after their gets and puts', async ()
   expect(seen).toEqual(['get 1', 'put 1', 'acquire 2', 'get 1', 'put 1', 'release 2']);
   expect(history).toEqual(['get', 'put', 'get', 'put']);
 });
+
+test('a timeline shows the put of a lock before the return of its acquire', async () => {
+  const never = operationInvariant('never', ({ operation }) => operation.input['op'] !== 'acquire');
+  const run = withCluster('kv', { invariants: [never] }, (one) => one.client().lock('a').acquire());
+  await expect(run).rejects.toThrow(/its put .* returns OK.* acquire \{name:a\} returns/s);
+});
