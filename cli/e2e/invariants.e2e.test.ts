@@ -156,3 +156,14 @@ test.each([
   expect(err).toMatch(/"inline".*un that test/);
   expect(code).toBe(64);
 });
+
+test("a coordinator's invariant shows the statement that has changed a task", async () => {
+  write(
+    'tasks.ts',
+    `import { coordinatorInvariant } from 'faultlab/mapreduce';
+    export const open = coordinatorInvariant('open', (s) => s.node.maps[2].status !== 'done');`,
+  );
+  const impl = join(root, 'examples/mapreduce-async.ts');
+  const { out } = await faultlab(`run mapreduce --impl ${impl} --invariants tasks.ts --no-shrink`);
+  expect(out).toMatch(/> +\d+ \| +row\.state = 'done';/);
+});
