@@ -32,4 +32,18 @@ describe.skipIf(!hasGo)('for a solution in Go', () => {
       export const small = kvInvariant('small', () => true);`);
     await expect(opening).rejects.toThrow(/"small" reads the state .* operationInvariant/);
   });
+
+  test('an invariant of state in a scenario file is refused', async () => {
+    const scenario = path.join(temporaryFolder(), 'scenario.ts');
+    writeFileSync(
+      scenario,
+      `import { defineScenario } from 'faultlab';
+      import { kvInvariant } from 'faultlab/kvsrv';
+      const labInvariants = [kvInvariant('small', () => true)];
+      export default defineScenario({ name: 'own', description: 'x', labInvariants, setup() {} });`,
+    );
+    const spec = { scenario, impl: unlockedServer, overrides: {} };
+    const opening = Target.open(new Registry(packs), spec, userModules, loaders);
+    await expect(opening).rejects.toThrow(/"small" reads the state .* operationInvariant/);
+  });
 });
