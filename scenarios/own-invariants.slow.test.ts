@@ -195,6 +195,7 @@ describe('an invariant of the coordinator', () => {
   test.each([
     [undefined, 'add a method view() that returns { maps, reduces }'],
     [{ maps: [{ status: 'busy', workers: [] }], reduces: [] }, 'with the status "idle", "running"'],
+    [{ maps: [{ status: 'done', workers: [{}] }], reduces: [] }, 'and a list of names'],
     [{ maps: [], reduces: [{ status: 'idle' }] }, 'is not of the form { status, workers }'],
   ])('is not checked if the view is %j', async (view, advice) => {
     const job = runJob(

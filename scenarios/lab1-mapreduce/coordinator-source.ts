@@ -41,6 +41,7 @@ class TaskCopy {
       const { status, workers }: Partial<TaskView> = live[i] ?? {};
       if (!STATUSES.has(status) || !Array.isArray(workers)) return undefined;
       if (isTask(rows[i], status, workers)) continue;
+      if (!workers.every((id) => typeof id === 'string')) return undefined;
       const task = strictValue({ status: status!, workers: strictValue<string[]>([...workers]) });
       rows[i] = { status: status!, workers: [...workers], task };
       this.copy = undefined;
