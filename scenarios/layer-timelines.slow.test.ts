@@ -7,7 +7,9 @@ import { failureTimelineLines } from '../framework/report/text/failure-timeline.
 import { Registry } from '../framework/harness/pack/registry.ts';
 import type { RunResult } from '../framework/harness/judge/result.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
+import type { CoordinatorView, TaskView } from '../mapreduce/index.ts';
 import { Trace, World } from '../sim/index.ts';
+import { traceTasks } from './lab1-mapreduce/task-trace.ts';
 import { MachineTrace, UNSHARDED } from './lab4-kvraft/machine-trace.ts';
 import { packs } from './catalogue.ts';
 import { userModules } from './node-catalogue.ts';
@@ -97,4 +99,21 @@ test('a request that is a string and has no index is not mistaken for a restore'
 
   expect(text).toContain('key new absent -> {value:y version:1}');
   expect(text).not.toContain('key old');
+});
+
+test('a task has no status once the view of the coordinator throws', async () => {
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace });
+  world.addNode('coordinator', async (env) => {
+    let maps: TaskView[] | undefined = [{ status: 'running', workers: ['w0'] }];
+    const view = (): CoordinatorView => ({ maps: [...maps!], reduces: [] });
+    traceTasks(world, env.id, { handlers: {}, done: () => false, view }, 1);
+    await env.sleep(10);
+    maps = undefined;
+  });
+  await world.run({ untilMs: 20 });
+  const result = { verdict: 'violation' } as RunResult;
+  const text = failureTimelineLines({ result, trace: trace.toColumns() }, 200).join(' ');
+
+  expect(text).toMatch(/map task 0 running on w0 -> unknown.*State at .* map task 0 unknown/s);
 });

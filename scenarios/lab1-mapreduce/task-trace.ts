@@ -14,6 +14,11 @@ import { coordinatorSource } from './coordinator-source.ts';
  */
 const MAX_TASKS = 1000;
 
+type Task = Pick<TaskView, 'workers'> & { readonly status: string };
+type Tasks = Readonly<Record<keyof CoordinatorView, readonly Task[]>>;
+
+const UNKNOWN: Task = { status: 'unknown', workers: [] };
+
 /** Follows the coordinator until it crashes. Does nothing without a trace or a valid view. */
 export function traceTasks(
   world: World,
@@ -27,16 +32,18 @@ export function traceTasks(
     return traceLayerCall(world, id, () => ({ name }));
   }
   const source = coordinatorSource(id, coordinator);
-  let last: CoordinatorView = { maps: [], reduces: [] };
-  world.addInspector(id, () => {
-    let now: Partial<CoordinatorView>;
+  const read = (): Partial<CoordinatorView> => {
     try {
-      now = source.read(undefined) as Partial<CoordinatorView>;
+      return source.read(undefined) as Partial<CoordinatorView>;
     } catch {
-      return;
+      return {};
     }
-    const { maps, reduces } = now;
-    if (maps === undefined || reduces === undefined) return;
+  };
+  let last: Tasks = { maps: [], reduces: [] };
+  world.addInspector(id, () => {
+    // While the view cannot be read, the last known status of a task may be wrong.
+    const { maps = last.maps.map(() => UNKNOWN), reduces = last.reduces.map(() => UNKNOWN) } =
+      read();
     traceViewChange(world, id, [
       ...changedTasks('map task', last.maps, maps),
       ...changedTasks('reduce task', last.reduces, reduces),
@@ -45,11 +52,7 @@ export function traceTasks(
   });
 }
 
-function changedTasks(
-  kind: string,
-  before: readonly TaskView[],
-  after: readonly TaskView[],
-): ViewedItem[] {
+function changedTasks(kind: string, before: readonly Task[], after: readonly Task[]): ViewedItem[] {
   if (before === after) return [];
   return after.flatMap((task, id) => {
     const old = before[id];
@@ -57,7 +60,7 @@ function changedTasks(
   });
 }
 
-function phraseOf({ status, workers }: TaskView): string {
+function phraseOf({ status, workers }: Task): string {
   if (workers.length === 0) return status;
   return `${status} ${status === 'done' ? 'by' : 'on'} ${workers.join(' and ')}`;
 }
