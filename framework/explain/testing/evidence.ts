@@ -141,9 +141,10 @@ export class Evidence {
     if (replyTo === undefined || !isDelivery(arrival, steps)) return false;
     const tookMs = Math.round((arrival.timeUs - timeUs) / 1000);
     const requests = this.textsOf(this.byEvent.get(replyTo)![0]!);
+    const leastMs = Math.min(tookMs, Number(/delayed at least (\d+)/.exec(text)?.[1]));
     const ends = requests.flatMap((request) => [
       `${request} from ${arrival.from} (delayed ${tookMs} ms)`,
-      `${request.split(' ')[0]} from ${arrival.from} (delayed)`,
+      `${request.split(' ')[0]} from ${arrival.from} (delayed at least ${leastMs} ms)`,
     ]);
     return after(after(text, [`${afterVerb('receives reply', payload)} to `]), ends) !== undefined;
   }

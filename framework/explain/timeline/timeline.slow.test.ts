@@ -598,6 +598,24 @@ test('shows a reply that was held where it arrives', async () => {
   expect(lines.at(-1)).toMatch(/^c receives reply ok to put \{key:k\} from s \(delayed 49 ms\)$/);
 });
 
+test('a line for several held replies says how long they were held', async () => {
+  const trace = new Trace();
+  const faults = [{ id: 'f', kind: 'clog', from: 's', to: 'c', atMs: 0, untilMs: 60 } as const];
+  const world = new World(1, { host: nodeHost(), trace, plan: { profile: 'lan', faults } });
+  world.addNode('s', (env) => env.serve({ put: () => 'ok' }));
+  world.addNode('c', async (env) => {
+    for (const key of ['a', 'b', 'c']) {
+      await env.sleep(10);
+      void env.call('s', 'put', { key });
+    }
+  });
+  await world.run({ untilMs: 1000 });
+  const run = { result: { verdict: 'violation' } as RunResult, trace: trace.toColumns() };
+
+  expect(falseLines(run)).toEqual([]);
+  expect(failureTimelineLines(run, 200, {}).join('\n')).toMatch(/delayed at least 29 ms.*3 times/);
+});
+
 test('a paused server does not seem to answer during its pause', async () => {
   const faults: FaultAction[] = [{ id: 'p', kind: 'pause', node: 's', atMs: 5, untilMs: 40 }];
   const lines = await timelineOf(() => 'ok', [1, 1], { faults });
