@@ -10,16 +10,16 @@ import { resultText, type Fact, type Past } from './fact.ts';
 
 /** Returns the fact of the failing event, unless one of `facts` already shows that event. */
 export function failingEventFacts(
-  { event = -1, verdict, place, subject }: RunResult,
+  { event = -1, verdict, check, place, subject }: RunResult,
   past: Past,
   exchanges: Exchanges,
   facts: readonly Fact[],
 ): Fact[] {
   const { node = 'tester', timeUs = 0 } = place ?? {};
   const isCited = past.subject.events.includes(event) && !past.isStall;
+  const record = past.events.get(event);
   const isShown = (fact: Fact): boolean =>
     fact.isCited === true && fact.timeUs === timeUs && fact.nodes.includes(node);
-  const record = past.events.get(event);
   if (!isCited || node === 'tester' || record === undefined || facts.some(isShown)) return [];
   const fact = { type: 'failure' as const, event, timeUs, nodes: [node], isCited };
   if (record.label === TICK_LABEL)
@@ -29,25 +29,28 @@ export function failingEventFacts(
     one.event === event && one.kind === 'crash' && one.node === node;
   if (record.node !== node && past.records.some(isCrash))
     return [{ ...fact, text: () => 'crashes' }];
+  // A failure may name a node whose data has been used in the event of another one.
+  const actor = record.node ?? node;
   const trigger = exchanges.causeOf(event);
-  const cause = (room: number): string =>
-    trigger && isNodeStart(trigger) ? '' : exchanges.causeText(trigger, room);
+  // A message that has arrived earlier would seem to arrive again.
+  const isNow = trigger !== undefined && trigger.timeUs === timeUs && !isNodeStart(trigger);
+  const isThrown = check === 'uncaught error' && actor === node;
   // A node that only runs the check has no part in the failure.
-  const hasActed = facts.some(({ nodes, sender }) => sender === node || nodes.includes(node));
-  if (verdict !== 'crash' && !hasActed && cause(0) === '') return [];
-  if (verdict === 'crash') return [{ ...fact, cause, text: () => 'throws the error' }];
-  if (subject?.['exitEvent'] === event) return [{ ...fact, cause, text: () => 'exits' }];
+  const hasActed = facts.some(({ nodes, sender }) => sender === actor || nodes.includes(actor));
+  if (actor === 'tester' || (verdict !== 'crash' && !hasActed && !isNow)) return [];
+  // A message of a hidden layer is no cause of other lines, but here it may be all that happened.
+  const cause = (room: number): string =>
+    (isNow && exchanges.causeText(trigger, room)) ||
+    (isArrival(record) ? exchanges.causeText(record, room) : localEventWords(record));
+  const own = { ...fact, nodes: [actor] };
+  if (isThrown) return [{ ...own, cause, text: () => 'throws the error' }];
+  if (subject?.['exitEvent'] === event) return [{ ...own, cause, text: () => 'exits' }];
   const sent = past.records.findLast(
     (one) => one.event === event && one.kind === 'send' && !past.isHidden(one.label),
   );
-  if (sent !== undefined) {
-    const verb = sent.label.endsWith(REPLY) ? 'replies' : `sends ${messageName(sent.label)}`;
-    const text = (room: number): string =>
-      `${resultText(past, verb, sent.payload ?? {}, room)} to ${sent.to}`;
-    return [{ ...fact, cause, text }];
-  }
-  // A message of a hidden layer is no cause of other lines, but here it is all that has happened.
-  const start = (room: number): string =>
-    isArrival(record) ? exchanges.causeText(record, room) : localEventWords(record);
-  return [{ ...fact, text: (room) => cause(room) || start(room) }];
+  if (sent === undefined) return [{ ...own, text: cause }];
+  const verb = sent.label.endsWith(REPLY) ? 'replies' : `sends ${messageName(sent.label)}`;
+  const text = (room: number): string =>
+    `${resultText(past, verb, sent.payload ?? {}, room)} to ${sent.to}`;
+  return [{ ...own, cause, text }];
 }
