@@ -117,3 +117,15 @@ test('a task has no status once the view of the coordinator throws', async () =>
 
   expect(text).toMatch(/map task 0 running on w0 -> unknown.*State at .* map task 0 unknown/s);
 });
+
+test('an async view that throws fails no traced run', async () => {
+  const world = new World(1, { host: nodeHost(), trace: new Trace() });
+  const view = (): Promise<never> => Promise.reject(new Error('not ready'));
+  world.addNode('s0', () => {
+    const tracing = { log: '', isRoutine: true, data: UNSHARDED };
+    new MachineTrace(world, 's0', { view }, tracing).restoring('[]', () => {});
+  });
+  await world.run({ untilMs: 1 });
+
+  expect(world.kernel.failure).toBeUndefined();
+});

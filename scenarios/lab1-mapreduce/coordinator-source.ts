@@ -15,7 +15,7 @@ const INVALID_TASK = /* @__PURE__ */ new MissingField(
 const STATUSES: ReadonlySet<unknown> = /* @__PURE__ */ new Set(['idle', 'running', 'done']);
 
 /** Returns the source of a `CoordinatorState`. Each job's coordinator is a group of its own. */
-export function coordinatorSource(id: string, coordinator: Coordinator): StateSource {
+export function coordinatorSource(id: string, coordinator: Pick<Coordinator, 'view'>): StateSource {
   const [mapCopy, reduceCopy] = [new TaskCopy(), new TaskCopy()];
   const view = (): CoordinatorView | undefined => coordinator.view?.();
   const read: StateSource['read'] = (old) => {

@@ -4,6 +4,7 @@ import type { World } from '../../sim/index.ts';
 import {
   traceLayerCall,
   traceViewChange,
+  viewOf,
   type ViewedItem,
 } from '../../framework/harness/record/layer-call.ts';
 import { coordinatorSource } from './coordinator-source.ts';
@@ -12,7 +13,7 @@ import { coordinatorSource } from './coordinator-source.ts';
  * All tasks are read after each event, so a larger job would take time in proportion to their
  * square.
  */
-const MAX_TASKS = 1000;
+const MAX_TASKS = 300;
 
 type Task = Pick<TaskView, 'workers'> & { readonly status: string };
 type Tasks = Readonly<Record<keyof CoordinatorView, readonly Task[]>>;
@@ -31,7 +32,7 @@ export function traceTasks(
     const name = `starts a job of ${tasks} tasks, which are too many to show their states`;
     return traceLayerCall(world, id, () => ({ name }));
   }
-  const source = coordinatorSource(id, coordinator);
+  const source = coordinatorSource(id, { view: () => viewOf(coordinator) });
   const read = (): Partial<CoordinatorView> => {
     try {
       return source.read(undefined) as Partial<CoordinatorView>;

@@ -6,6 +6,7 @@ import { sum } from '../../framework/harness/sum.ts';
 import {
   isUnchanged,
   traceLayerCall,
+  viewOf,
   type ViewedItem,
 } from '../../framework/harness/record/layer-call.ts';
 
@@ -28,7 +29,7 @@ export interface ServiceData {
 
 /** The data of lab 4, whose state machine has the view. */
 export const UNSHARDED: ServiceData = {
-  tablesOf: (_node, machine) => [(machine as { view?(): KvView }).view?.()],
+  tablesOf: (_node, machine) => [viewOf<KvView>(machine)],
 };
 
 /** Copies of some keys, and the size and the status of each table. */
