@@ -17,9 +17,11 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const readPage = (page: string): string => readFileSync(path.join(root, page), 'utf8');
 
-/** Removes wall-clock times and the hash of the code under test, which do not affect a run. */
+/** Removes wall-clock times and the version, which do not affect a run. */
 const withoutVolatileText = (text: string): string =>
-  text.replaceAll(/(?<=simulated in |; took ).+/g, '').replaceAll(/ {2}# faultlab .+/g, '');
+  text
+    .replaceAll(/(?<=(?:simulated|seeds failed|\d runs) in )[\d.]+ \w+/g, '')
+    .replaceAll(/ {2}# faultlab .+/g, '');
 
 function expectCurrent(page: string, current: string): void {
   // Wall-clock times differ in every run, so they alone are no reason to rewrite a page.
