@@ -228,16 +228,13 @@ async function describe(
   const traced = await tracedRunOf(scenario, run, options);
   const shrunk = [title, ...planLines(plan, traced ?? run)].map((line) => `   ${plain(line)}`);
   const timeline = timelineOf(traced, !isStopped);
-  const lines = [
-    failureText(run, { seed: options.seed, timeline, isUrgent: isStopped }),
-    '',
-    ...shrunk,
-  ];
   if (hasAimedFaults(plan)) {
-    lines.push(
+    shrunk.push(
       '   If the protocol need not tolerate such faults, set autoFaults (docs/testing.md).',
     );
   }
+  const { seed } = options;
+  const lines = [failureText(run, { seed, timeline, appendix: shrunk, isUrgent: isStopped })];
   if (!run.isKnownToCommand) {
     lines.push(
       '   For an excerpt and a command, export the scenario and the code from files that',
