@@ -1,5 +1,11 @@
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
-import { during, ProgressLine, setIdle, showSlowRun, watchTerminal } from './progress.ts';
+import type * as Progress from './progress.ts';
+
+// The tests of one thread share their modules, and this one holds the state of a terminal.
+const ownCopy = './progress.ts?own';
+const { during, ProgressLine, setIdle, showSlowRun, watchTerminal } = (await import(
+  ownCopy
+)) as typeof Progress;
 
 const ERASE = '\r\u001b[2K';
 const streams = [process.stdout, process.stderr];
