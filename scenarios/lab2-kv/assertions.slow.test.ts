@@ -197,7 +197,7 @@ const kvCases: readonly BrokenCase<Partial<KvLayers>>[] = [
     scenario: 'kv/unreliable-net',
     layers: clerk({ outcome: (err) => err }),
     check: 'each put is applied exactly once',
-    says: /current version returned ErrVersion/,
+    says: /version (\d+) returned ErrVersion .* the key had version \1 /,
   },
   {
     broken: 'a clerk that returns ErrMaybe without retrying',

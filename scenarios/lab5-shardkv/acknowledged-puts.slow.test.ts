@@ -113,7 +113,7 @@ describe('acknowledged puts are never lost', () => {
     const { said } = withAcknowledgedPut().applies('g1.s0', 2, shardState('frozen', 2, 0));
 
     expect(said).toEqual([
-      'no group stores version 2 of a, although that put was acknowledged ' +
+      'no group stores version 2 of key "a", although that put was acknowledged ' +
         '(g1.s0: shard 0 is frozen at configuration 2)',
     ]);
   });
@@ -123,13 +123,17 @@ describe('acknowledged puts are never lost', () => {
       .applies('g1.s0', 2, shardState('frozen', 2, 2))
       .applies('g2.s0', 2, shardState('serving', 2, 1));
 
-    expect(said).toEqual([expect.stringMatching(/version 2 of a.*\(g2\.s0: shard 0 is serving/)]);
+    expect(said).toEqual([
+      expect.stringMatching(/version 2 of key "a".*\(g2\.s0: shard 0 is serving/),
+    ]);
   });
 
   test('a repeated install that removes a key is reported at once', () => {
     const { said } = withAcknowledgedPut().applies('g1.s0', 2, shardState('serving', 1, 0));
 
-    expect(said).toEqual([expect.stringMatching(/version 2 of a.*\(g1\.s0: shard 0 is serving/)]);
+    expect(said).toEqual([
+      expect.stringMatching(/version 2 of key "a".*\(g1\.s0: shard 0 is serving/),
+    ]);
   });
 
   test('a deletion is reported unless another group has the put', () => {
@@ -146,7 +150,7 @@ describe('acknowledged puts are never lost', () => {
 
     expect(frozen.restores('g1.s1', 2, shardState('frozen', 2, 0)).said).toEqual([]);
     expect(frozen.restores('g1.s1', 3, shardState('frozen', 2, 0)).said).toEqual([
-      expect.stringMatching(/version 2 of a.*\(g1\.s1 takes over, and has shard 0 frozen/),
+      expect.stringMatching(/version 2 of key "a".*\(g1\.s1 takes over, and has shard 0 frozen/),
     ]);
   });
 
@@ -172,7 +176,7 @@ describe('acknowledged puts are never lost', () => {
       .restores('g1.s1', 1, shardState('serving', 0, 0))
       .applies('g1.s1', 2, shardState('serving', 0, 0));
 
-    expect(said[0]).toMatch(/^the serving group lacks version 2 of a/);
+    expect(said[0]).toMatch(/^the serving group lacks version 2 of key "a"/);
   });
 
   test('groups that expose their shards but not the keys are not checked', () => {
