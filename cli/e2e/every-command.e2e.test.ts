@@ -18,7 +18,7 @@ const COMMANDS: readonly (readonly [line: string, exitCode: number, output: RegE
   ['check .faultlab/kv/chaos/1/history.jsonl', 0, /^pass +\d+ operations/],
   ['sweep lock/chaos --bug LK1 --count 5 --jobs 1', 1, /VIOLATION/],
   ['report show', 1, /lock\/chaos/],
-  ['shrink lock/chaos --seed 5 --bug LK1', 1, /^Shrunk lock\/chaos/],
+  ['shrink lock/chaos --seed 5 --bug LK1', 1, /^ +Shrunk lock\/chaos/m],
   ['replay .faultlab/latest', 1, /VIOLATION/],
   ['view --no-open', 0, /page\.html/],
   ['diff .faultlab/latest', 0, /digest/],

@@ -38,7 +38,7 @@ test('explore says so if a seed fails without a change', async () => {
 
   expect(code).toBe(1);
   expect(out).toMatch(/^VIOLATION {2}lock\/chaos {2}seed 5 {2}digest /);
-  expect(out).toMatch(/The run fails without any change\.\n$/);
+  expect(out).toMatch(/The run fails without any change\.\n +rerun /);
 });
 
 test('explore names the option that is wrong', async () => {
