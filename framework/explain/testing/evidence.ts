@@ -262,15 +262,17 @@ export class Evidence {
     );
   }
 
-  /** Returns false if the line names a message that is not among the causes of its event. */
+  /** Returns false if the line names a message that has not caused its event, or not at that moment. */
   private hasCause({ event, cause }: TimelineLine): boolean {
-    const [, message, sender] = /^receives (?!no reply)(.*) from (.+?)(?: \(|$)/s.exec(cause) ?? [];
+    const [, verb, message, sender] =
+      /^(receives|after receiving) (?!no reply)(.*) from (.+?)(?: \(|$)/s.exec(cause) ?? [];
     if (message === undefined) return true;
     for (let at = this.byEvent.get(event)?.[0]; at && at.cause < at.event;) {
       const label = at.label.endsWith('.reply') ? 'reply' : at.label;
       const isNamed = (text: string): boolean =>
         text.replaceAll('"', '').startsWith(message.replaceAll('"', ''));
-      if (at.from === sender && this.textsOf({ ...at, label }).some(isNamed)) return true;
+      if (at.from === sender && this.textsOf({ ...at, label }).some(isNamed))
+        return (at.event === event) === (verb === 'receives');
       at = this.byEvent.get(at.cause)?.[0];
     }
     return false;

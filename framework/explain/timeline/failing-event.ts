@@ -32,15 +32,15 @@ export function failingEventFacts(
   // A failure may name a node whose data has been used in the event of another one.
   const actor = record.node ?? node;
   const trigger = exchanges.causeOf(event);
-  // A message that has arrived earlier would seem to arrive again.
+  // What has happened at an earlier time is a poor description of this event.
   const isNow = trigger !== undefined && trigger.timeUs === timeUs && !isNodeStart(trigger);
   const isThrown = check === 'uncaught error' && actor === node;
   // A node that only runs the check has no part in the failure.
   const hasActed = facts.some(({ nodes, sender }) => sender === actor || nodes.includes(actor));
   if (actor === 'tester' || (verdict !== 'crash' && !hasActed && !isNow)) return [];
   // A message of a hidden layer is no cause of other lines, but here it may be all that happened.
-  const cause = (room: number): string =>
-    (isNow && exchanges.causeText(trigger, room)) ||
+  const cause = (room: number, effectEvent = event): string =>
+    (isNow && exchanges.causeText(trigger, room, effectEvent)) ||
     (isArrival(record) ? exchanges.causeText(record, room) : localEventWords(record));
   const own = { ...fact, nodes: [actor] };
   if (isThrown) return [{ ...own, cause, text: () => 'throws the error' }];
@@ -48,7 +48,7 @@ export function failingEventFacts(
   const sent = past.records.findLast(
     (one) => one.event === event && one.kind === 'send' && !past.isHidden(one.label),
   );
-  if (sent === undefined) return [{ ...own, text: cause }];
+  if (sent === undefined) return [{ ...own, text: (room) => cause(room, trigger?.event) }];
   const verb = sent.label.endsWith(REPLY) ? 'replies' : `sends ${messageName(sent.label)}`;
   const text = (room: number): string =>
     `${resultText(past, verb, sent.payload ?? {}, room)} to ${sent.to}`;

@@ -123,7 +123,7 @@ function factOf(exchanges: Exchanges, { records, files }: Series): Fact {
     isSetback: main.before !== undefined,
     text: () => changeText(nameText(name), main, isLoss) + (others.length > 0 ? more : ''),
     cause: (room) =>
-      isLoss ? 'crash' : exchanges.causeText(trigger, isWhole(room) ? CAUSE_ROOM : room),
+      isLoss ? 'crash' : exchanges.causeText(trigger, isWhole(room) ? CAUSE_ROOM : room, event),
     remarks: () => [timeText(lastUs) === timeText(timeUs) ? '' : `until ${timeText(lastUs)}`],
   };
 }

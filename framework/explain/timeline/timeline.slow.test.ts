@@ -85,7 +85,7 @@ test('names a node once if it crashes twice at the same time', async () => {
 });
 
 /** Returns a line without its cause. */
-const effectOf = (line: string): string => line.replace(/receives .*: /, '');
+const effectOf = (line: string): string => line.replace(/(receives|after receiving) .*: /, '');
 
 const keyed = (count: number): { key: string }[] =>
   Array.from({ length: count }, (_, i) => ({ key: `k${i}` }));
