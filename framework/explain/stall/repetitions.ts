@@ -83,7 +83,8 @@ function isUnanswered({ type, repliedUs, values = [] }: Fact): boolean {
   return type === 'request' && repliedUs === undefined && fate !== '';
 }
 
-function linkOf({ sender, nodes, name }: Fact): string {
+/** Names the sender, the receiver and the type of a step. */
+export function linkOf({ sender, nodes, name }: Fact): string {
   return `${sender} ${nodes[0]} ${name}`;
 }
 

@@ -61,7 +61,7 @@ test('shows the step into a loop, and then the loop once, whatever was lost', as
 test('summarizes a loop whose numbers rise', async () => {
   const { loop } = await stallOf((env, n) => env.call('a', 'get', { term: n }));
   expect(loop).toEqual([
-    'a receives get {term:0} from c: replies busy (100 times; term goes from 0 to 99)',
+    'a receives get {term:0} from c: replies busy (one of 100 similar steps; term goes from 0 to 99)',
   ]);
 });
 
@@ -70,7 +70,9 @@ test('sees no trend in a number that only names its sender', async () => {
   const takeTurns = (env: Env, n: number): unknown =>
     n < 99 && env.id === clients[n % 3] && env.call('a', 'get', { id: n % 3, term: n });
   const { loop } = await stallOf(takeTurns, 'lan', clients);
-  expect(loop).toEqual([expect.stringMatching(/\(99 times; term goes from 0 to 98\)$/)]);
+  expect(loop).toEqual([
+    expect.stringMatching(/\(one of 99 similar steps from c d e; term goes from 0 to 98\)$/),
+  ]);
 });
 
 test('starts the loop where a number has stopped rising', async () => {

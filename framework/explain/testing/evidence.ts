@@ -10,6 +10,9 @@ const quote = (value: unknown): string => withoutEscapes(valueText(value, Infini
 const seconds = (us: number): string => (us / 1e6).toFixed(3);
 const messageKey = ({ from, to, label, n }: TraceRecord): string => `${from} ${to} ${label} ${n}`;
 
+/** Matches the number of steps for which a line stands. */
+const COUNT = /[(;] ?(?:one of )?(\d+) (?:times|similar steps)\b[^(]*\)$/;
+
 /** Quotes a result. A string that is its only field is written without its name. */
 function quoteResult(result: unknown): string {
   const values =
@@ -44,7 +47,7 @@ export class Evidence {
 
   problemOf(line: TimelineLine): string | undefined {
     const { type, event, laterEvents = [], timeUs, nodes, text, isInLoop = false } = line;
-    const count = type === 'output' ? undefined : /[(;] ?(\d+) times\b[^(]*\)$/.exec(text)?.[1];
+    const count = type === 'output' ? undefined : COUNT.exec(text)?.[1];
     if (count !== undefined && Number(count) !== laterEvents.length + 1) return 'wrong count';
     if (type === 'operation') return this.isOperation(line) ? undefined : 'no such operation';
     const own = this.byEvent.get(event) ?? [];
@@ -52,16 +55,11 @@ export class Evidence {
     const cited = [event, ...laterEvents].flatMap((one) => this.byEvent.get(one) ?? []);
     const involved = new Set(cited.flatMap(({ node, to }) => [node, to]));
     if (!nodes.every((node) => involved.has(node))) return 'wrong node';
-    // The rounds of a loop differ in their numbers, so its line has the values of the first one.
-    const events = isInLoop ? [event] : [event, ...laterEvents];
+    const events = / similar steps\b[^(]*\)$/.test(text) ? [event] : [event, ...laterEvents];
     const isInEach = (test: (record: TraceRecord) => boolean): boolean =>
       events.every((at) => this.byEvent.get(at)!.some(test));
-    if (type === 'request') {
-      const isTrue = isInLoop
-        ? cited.some((one) => this.isRequest(line, one))
-        : isInEach((one) => this.isRequest(line, one));
-      return isTrue ? undefined : 'no such request, reply or fate';
-    }
+    if (type === 'request')
+      return isInEach((one) => this.isRequest(line, one)) ? undefined : 'no such request or reply';
     if (type === 'call')
       return isInEach((one) => this.isCall(line, one)) ? undefined : 'no such call';
     if (type === 'fault') return this.crashProblem(line);
@@ -75,7 +73,8 @@ export class Evidence {
       )
     )
       return 'no such change of a view';
-    return this.hasCause(line) ? undefined : 'wrong cause';
+    const caused = isInLoop ? events : [event];
+    return caused.every((at) => this.hasCause(line.cause, at)) ? undefined : 'wrong cause';
   }
 
   /** Checks that the nodes of a line have crashed, and that they restart when the line says. */
@@ -262,8 +261,8 @@ export class Evidence {
     );
   }
 
-  /** Returns false if the line names a message that has not caused its event, or not at that moment. */
-  private hasCause({ event, cause }: TimelineLine): boolean {
+  /** Returns false if a cause names a message that has not led to the event, or not at that moment. */
+  private hasCause(cause: string, event: number): boolean {
     const [, verb, message, sender] =
       /^(receives|after receiving) (?!no reply)(.*) from (.+?)(?: \(|$)/s.exec(cause) ?? [];
     if (message === undefined) return true;
