@@ -78,9 +78,9 @@ function mayRepeat({ type, values, isCited }: Fact): boolean {
   return values !== undefined && isCited !== true && !isPending;
 }
 
-function isUnanswered({ type, repliedUs, values = [] }: Fact): boolean {
+function isUnanswered({ type, reply, values = [] }: Fact): boolean {
   const [, , fate = ''] = values;
-  return type === 'request' && repliedUs === undefined && fate !== '';
+  return type === 'request' && reply === undefined && fate !== '';
 }
 
 /** Names the sender, the receiver and the type of a step. */
