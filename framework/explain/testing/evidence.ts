@@ -13,11 +13,10 @@ const messageKey = ({ from, to, label, n }: TraceRecord): string => `${from} ${t
 /** Matches the number of steps for which a line stands. */
 const COUNT = /[(;] ?(?:one of )?(\d+) (?:times|similar steps)\b[^(]*\)$/;
 
-/** Quotes a result. A string that is its only field is written without its name. */
+/** Quotes a result. A lone `err` or `value` is written without its name, if it is a string. */
 function quoteResult(result: unknown): string {
-  const values =
-    typeof result === 'object' && !Array.isArray(result) && Object.values(result ?? {});
-  return quote(values && values.length === 1 && typeof values[0] === 'string' ? values[0] : result);
+  const { err, value = err } = (result ?? {}) as { err?: unknown; value?: unknown };
+  return quote(typeof value === 'string' && Object.keys(result!).length === 1 ? value : result);
 }
 
 function afterVerb(verb: string, result: unknown): string {
