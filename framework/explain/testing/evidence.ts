@@ -239,7 +239,7 @@ export class Evidence {
   /** Compares the sizes in a line about bulk files with the writes before it, and with its own. */
   private hasFile({ text, event, isInLoop }: TimelineLine, cited: readonly TraceRecord[]): boolean {
     const pattern =
-      /^(creates|appends to|overwrites) (?:the existing file )?(\S+) \((?:(\d+) -> )?(\d+) bytes\)/;
+      /(creates|appends to|overwrites|renames it to) (?:the existing file )?(\S+) \((?:(\d+) -> )?(\d+) bytes\)/;
     const [, verb, file, before, size] = pattern.exec(text) ?? [];
     if (verb === undefined || isInLoop === true) return true;
     const isOfFile = ({ kind, label, payload }: TraceRecord): boolean =>
@@ -256,6 +256,7 @@ export class Evidence {
     return (
       hasSize(last, size) &&
       (before === undefined || hasSize(earlier, before)) &&
+      (verb === 'renames it to') === own.some(({ label }) => label === 'rename') &&
       (verb !== 'appends to' || own.every(({ label }) => label === 'append'))
     );
   }

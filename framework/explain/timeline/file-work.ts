@@ -13,8 +13,10 @@ interface FileChange {
   after: number | undefined;
   /** True if all writes were appends. */
   isAppended: boolean;
-  /** The earlier name of a file that the node has not written in the same series. */
+  /** The earlier name of a file that has been renamed. */
   movedFrom?: string;
+  /** True if the node has written that file in the same series. */
+  isMovedOwn?: boolean;
   isAboutSubject: boolean;
 }
 
@@ -69,9 +71,12 @@ export function fileWorkFacts(past: Past, exchanges: Exchanges): Fact[] {
     const size = label === 'rename' ? sizes.get(from!) : label === 'remove' ? undefined : record.n;
     const moved = label === 'rename' ? files.get(file) : undefined;
     const change = files.get(to) ?? {
-      ...{ before: sizes.get(place!), after: size, isAppended: true, isAboutSubject: false },
-      ...(label === 'rename' && moved === undefined && { movedFrom: file }),
+      before: sizes.get(place!),
+      after: size,
+      isAppended: true,
+      isAboutSubject: false,
     };
+    if (label === 'rename') [change.movedFrom, change.isMovedOwn] = [file, moved !== undefined];
     change.after = size;
     change.isAppended &&= label === 'append';
     change.isAboutSubject ||= moved?.isAboutSubject === true || isAbout(past, to, text);
@@ -129,11 +134,13 @@ function factOf(exchanges: Exchanges, { records, files }: Series): Fact {
 }
 
 function changeText(name: string, change: FileChange, isLoss: boolean): string {
-  const { before, after, isAppended, movedFrom } = change;
+  const { before, after, isAppended, movedFrom, isMovedOwn } = change;
   if (after === undefined) return `${isLoss ? 'loses' : 'deletes'} ${name}`;
   const file = `${name} (${before === undefined ? '' : `${before} -> `}${after} bytes)`;
   if (isLoss) return `reverts ${file}`;
-  if (movedFrom !== undefined) return `renames ${nameText(movedFrom)} to ${file}`;
+  const old = movedFrom === undefined ? '' : nameText(movedFrom);
+  if (isMovedOwn === true) return `writes ${old} and renames it to ${file}`;
+  if (movedFrom !== undefined) return `renames ${old} to ${file}`;
   if (before === undefined) return `creates ${file}`;
   return `${isAppended ? 'appends to' : 'overwrites'} the existing file ${file}`;
 }
