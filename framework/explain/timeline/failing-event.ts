@@ -48,7 +48,11 @@ export function failingEventFacts(
   const sent = past.records.findLast(
     (one) => one.event === event && one.kind === 'send' && !past.isHidden(one.label),
   );
-  if (sent === undefined) return [{ ...own, text: (room) => cause(room, trigger?.event) }];
+  if (sent === undefined) {
+    // Without an effect, the line is the start of its event, and has to say why it is there.
+    const remarks = (): string[] => ['the run ends in this event'];
+    return [{ ...own, record, remarks, text: (room) => cause(room, trigger?.event) }];
+  }
   const verb = sent.label.endsWith(REPLY) ? 'replies' : `sends ${messageName(sent.label)}`;
   const text = (room: number): string =>
     `${resultText(past, verb, sent.payload ?? {}, room)} to ${sent.to}`;
