@@ -108,6 +108,8 @@ async function runOnce(
       await printExplainedOutcome(runs, report, {
         folder: isTraced ? folder : undefined,
         isSmallest,
+        // The report of a failure ends with its commands.
+        notes: isAsExpected(result) ? [] : remarks.splice(0),
       });
       if (isAsExpected(result)) printOutputPlace(report.outputs.length, options);
       if (isAsExpected(result) && !isTraced) print(`  saved in ${folder}`);
