@@ -1,5 +1,6 @@
 import { isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
+import { counted } from '../text/words.ts';
 import { attributes, escaped } from './xml.ts';
 import { sum } from '../../harness/sum.ts';
 import { plainFailure, runFailure, type TestCase } from './test-case.ts';
@@ -31,7 +32,8 @@ export function junitSuite(
   const missing = [
     ...tooLow.map((text) => `too little activity to trust the result: ${text}`),
     ...never.map(
-      ({ name, within }) => `probe "${name}" was never reached; expected within ${within} seeds`,
+      ({ name, within }) =>
+        `probe "${name}" was never reached; expected within ${counted(within, 'seed')}`,
     ),
     ...(otherTests?.parts?.every(({ outcome }) => outcome !== 'passed') ? ['no part passed'] : []),
     ...(seeds.length === 0 && otherTests?.parts === undefined ? ['no seed ran'] : []),
