@@ -8,7 +8,7 @@ import { Registry } from '../framework/harness/pack/registry.ts';
 import type { RunResult } from '../framework/harness/judge/result.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import type { CoordinatorView, TaskView } from '../mapreduce/index.ts';
-import { Trace, World } from '../sim/index.ts';
+import { Trace, World, type Env } from '../sim/index.ts';
 import { traceTasks } from './lab1-mapreduce/task-trace.ts';
 import { MachineTrace, UNSHARDED } from './lab4-kvraft/machine-trace.ts';
 import { packs } from './catalogue.ts';
@@ -118,14 +118,22 @@ test('a task has no status once the view of the coordinator throws', async () =>
   expect(text).toMatch(/map task 0 running on w0 -> unknown.*State at .* map task 0 unknown/s);
 });
 
-test('an async view that throws fails no traced run', async () => {
-  const world = new World(1, { host: nodeHost(), trace: new Trace() });
-  const view = (): Promise<never> => Promise.reject(new Error('not ready'));
-  world.addNode('s0', () => {
-    const tracing = { log: '', isRoutine: true, data: UNSHARDED };
-    new MachineTrace(world, 's0', { view }, tracing).restoring('[]', () => {});
-  });
-  await world.run({ untilMs: 1 });
+test.for<[string, (env: Env) => () => unknown]>([
+  ['rejects', () => () => Promise.reject(new Error('not ready'))],
+  ['awaits a timer', (env) => async () => await env.sleep(1)],
+  ['sends a message', (env) => () => env.send('s0', 'hello', {})],
+  ["reads the host's clock", () => () => Date.now()],
+])('a view that %s does not change a traced run', async ([, makeView]) => {
+  const outcome = async (hasView: boolean): Promise<unknown[]> => {
+    const world = new World(1, { host: nodeHost(), trace: new Trace() });
+    world.addNode('s0', (env) => {
+      const tracing = { log: '', isRoutine: true, data: UNSHARDED };
+      const machine = hasView ? { view: makeView(env) } : {};
+      new MachineTrace(world, 's0', machine, tracing).restoring('[]', () => {});
+    });
+    await world.run({ untilMs: 10 });
+    return [world.kernel.failure, world.kernel.event];
+  };
 
-  expect(world.kernel.failure).toBeUndefined();
+  expect(await outcome(true)).toEqual(await outcome(false));
 });

@@ -50,13 +50,19 @@ export async function recordFailures(
     if (folder !== undefined) folders.set(groupKey(group), folder);
     const isSame = identityOf(again.result) === identityOf(smallest);
     const run = tests === undefined ? `seed ${seed}` : `seed ${seed} of ${tests[0]}`;
-    const drift = `${run} (digest ${digest}) gave a different result when it was run again`;
+    const drift =
+      `${run} (digest ${digest}) gave a different result when it was run again` +
+      (again.focus?.timelineStyle?.followsLayer === true ? VIEW_HINT : '');
     if (!isSame) return { summary: drifted(summary, drift), folders, traced };
     if (sum([...traced.keys()], ({ events }) => events) < MAX_HELD_EVENTS)
       traced.set(smallest, again);
   }
   return { summary, folders, traced };
 }
+
+const VIEW_HINT =
+  '. That run was traced, which adds calls of view(). If your code has that method, check that ' +
+  'it changes nothing';
 
 interface GroupReport {
   readonly folder: string | undefined;

@@ -2,6 +2,7 @@
 import { MissingField } from '../../framework/harness/define/lazy-field.ts';
 import type { StateSource } from '../../framework/harness/define/state-source.ts';
 import { strictValue } from '../../framework/harness/define/strict-values.ts';
+import { viewOf } from '../../framework/harness/record/layer-call.ts';
 import type { Coordinator, CoordinatorView, TaskView } from '../../mapreduce/index.ts';
 
 const NO_TASKS = /* @__PURE__ */ new MissingField(
@@ -17,7 +18,7 @@ const STATUSES: ReadonlySet<unknown> = /* @__PURE__ */ new Set(['idle', 'running
 /** Returns the source of a `CoordinatorState`. Each job's coordinator is a group of its own. */
 export function coordinatorSource(id: string, coordinator: Pick<Coordinator, 'view'>): StateSource {
   const [mapCopy, reduceCopy] = [new TaskCopy(), new TaskCopy()];
-  const view = (): CoordinatorView | undefined => coordinator.view?.();
+  const view = (): CoordinatorView | undefined => viewOf(coordinator);
   const read: StateSource['read'] = (old) => {
     const live = view();
     if (!Array.isArray(live?.maps) || !Array.isArray(live.reduces)) return NO_TASKS;

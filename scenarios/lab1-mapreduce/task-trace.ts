@@ -4,7 +4,7 @@ import type { World } from '../../sim/index.ts';
 import {
   traceLayerCall,
   traceViewChange,
-  viewOf,
+  tryView,
   type ViewedItem,
 } from '../../framework/harness/record/layer-call.ts';
 import { coordinatorSource } from './coordinator-source.ts';
@@ -32,14 +32,9 @@ export function traceTasks(
     const name = `starts a job of ${tasks} tasks, which are too many to show their states`;
     return traceLayerCall(world, id, () => ({ name }));
   }
-  const source = coordinatorSource(id, { view: () => viewOf(coordinator) });
-  const read = (): Partial<CoordinatorView> => {
-    try {
-      return source.read(undefined) as Partial<CoordinatorView>;
-    } catch {
-      return {};
-    }
-  };
+  const source = coordinatorSource(id, coordinator);
+  const read = (): Partial<CoordinatorView> =>
+    tryView(world, () => source.read(undefined) as Partial<CoordinatorView>) ?? {};
   let last: Tasks = { maps: [], reduces: [] };
   world.addInspector(id, () => {
     // While the view cannot be read, the last known status of a task may be wrong.

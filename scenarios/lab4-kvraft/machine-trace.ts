@@ -6,6 +6,7 @@ import { sum } from '../../framework/harness/sum.ts';
 import {
   isUnchanged,
   traceLayerCall,
+  tryView,
   viewOf,
   type ViewedItem,
 } from '../../framework/harness/record/layer-call.ts';
@@ -155,28 +156,22 @@ export class MachineTrace {
    */
   private read(named: readonly string[], limit: number): Reading | undefined {
     const { data } = this.tracing;
-    return this.world.kernel.inspect(() => {
-      try {
-        const viewed = data.tablesOf(this.node, this.machine) ?? [];
-        // A key would seem to be absent if its table is not shown.
-        const isShown = viewed.every(
-          (one) => one?.entries !== undefined || one?.status === 'absent',
-        );
-        if (viewed.length === 0 || !isShown) return undefined;
-        const maps = viewed.map((one) => one!.entries ?? NO_KEYS);
-        const tables = maps.map((map, i) => ({
-          size: map.size ?? [...map.keys()].length,
-          status: viewed[i]!.status,
-        }));
-        const isWhole = limit > 0 && sum(tables, ({ size }) => size) <= limit;
-        const entries = new Map<string, unknown>();
-        for (const key of named) entries.set(key, copyOf(maps[data.shardOf?.(key) ?? 0]?.get(key)));
-        for (const map of isWhole ? maps : [])
-          for (const key of map.keys()) entries.set(key, copyOf(map.get(key)));
-        return { entries, tables, isWhole };
-      } catch {
-        return undefined;
-      }
+    return tryView(this.world, () => {
+      const viewed = data.tablesOf(this.node, this.machine) ?? [];
+      // A key would seem to be absent if its table is not shown.
+      const isShown = viewed.every((one) => one?.entries !== undefined || one?.status === 'absent');
+      if (viewed.length === 0 || !isShown) return undefined;
+      const maps = viewed.map((one) => one!.entries ?? NO_KEYS);
+      const tables = maps.map((map, i) => ({
+        size: map.size ?? [...map.keys()].length,
+        status: viewed[i]!.status,
+      }));
+      const isWhole = limit > 0 && sum(tables, ({ size }) => size) <= limit;
+      const entries = new Map<string, unknown>();
+      for (const key of named) entries.set(key, copyOf(maps[data.shardOf?.(key) ?? 0]?.get(key)));
+      for (const map of isWhole ? maps : [])
+        for (const key of map.keys()) entries.set(key, copyOf(map.get(key)));
+      return { entries, tables, isWhole };
     });
   }
 }
