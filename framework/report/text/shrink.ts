@@ -144,11 +144,11 @@ export function faultLine(action: FaultAction, { profile }: Plan): string {
   return `${id.padEnd(12)}  ${time} ms  ${describeFault(action, style)}${down}`;
 }
 
-/** A pause of 0 ms is none, so it needs no mention. */
+/** A pause of 0 ms is none, so it needs no mention. Any other zero may be the cause. */
 function withoutZeroTimes(intent: unknown): unknown {
   if (!isComposite(intent) || Array.isArray(intent)) return intent;
   const fields = Object.entries(intent).filter(
-    ([name, value]) => !name.endsWith('Ms') || value !== 0,
+    ([name, value]) => (name !== 'thinkMs' && name !== 'atMs') || value !== 0,
   );
   return fields.length === 0 ? intent : Object.fromEntries(fields);
 }
