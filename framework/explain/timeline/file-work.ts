@@ -86,10 +86,9 @@ export function fileWorkFacts(past: Past, exchanges: Exchanges): Fact[] {
     files.set(to, change);
     records.push(record);
   }
-  for (const { files } of all)
-    for (const [name, { before, after }] of files)
-      if (before === undefined && after === undefined) files.delete(name);
-  return all.filter(({ files }) => files.size > 0).map((series) => factOf(exchanges, series));
+  const hasEffect = ({ files }: Series): boolean =>
+    [...files.values()].some(({ before, after }) => (before ?? after) !== undefined);
+  return all.filter(hasEffect).map((series) => factOf(exchanges, series));
 }
 
 interface Move {
@@ -107,14 +106,12 @@ function factOf(exchanges: Exchanges, { records, files }: Series): Fact {
   const record = records[0]!;
   const { event, timeUs, node = '', label } = record;
   const lastUs = records.at(-1)!.timeUs;
-  const rankOf = ({ isAboutSubject, before }: FileChange): number =>
-    Number(isAboutSubject) + 2 * Number(before !== undefined);
+  const rankOf = ({ isAboutSubject, before, after }: FileChange): number =>
+    Number(isAboutSubject) + 2 * Number(before !== undefined) + 4 * Number(after !== undefined);
   const [[name, main], ...others] = [...files].toSorted(
     ([, a], [, b]) => rankOf(b) - rankOf(a),
   ) as [[string, FileChange], ...[string, FileChange][]];
   const isLoss = label === 'revert';
-  const noun = others.length === 1 ? 'file' : 'files';
-  const more = `, and ${isLoss ? 'reverts' : 'writes'} ${others.length} more ${noun}`;
   const cause = isLoss ? undefined : exchanges.causeOf(event);
   // The line has the time of the first write, at which a much earlier message has not arrived.
   const trigger = cause !== undefined && timeUs - cause.timeUs < CAUSE_US ? cause : undefined;
@@ -125,12 +122,24 @@ function factOf(exchanges: Exchanges, { records, files }: Series): Fact {
     values: [name, main.after],
     places: [...files.keys()],
     isAboutSubject: [...files.values()].some(({ isAboutSubject }) => isAboutSubject),
-    isSetback: main.before !== undefined,
-    text: () => changeText(nameText(name), main, isLoss) + (others.length > 0 ? more : ''),
+    isSetback: [...files.values()].some(({ before }) => before !== undefined),
+    text: () => changeText(nameText(name), main, isLoss) + othersText(others, isLoss),
     cause: (room) =>
       isLoss ? 'crash' : exchanges.causeText(trigger, isWhole(room) ? CAUSE_ROOM : room, event),
     remarks: () => [timeText(lastUs) === timeText(timeUs) ? '' : `until ${timeText(lastUs)}`],
   };
+}
+
+/** Names the deleted files, because the trace of a Go program has a rename as such a deletion. */
+function othersText(others: readonly [string, FileChange][], isLoss: boolean): string {
+  const gone = isLoss ? [] : others.filter(([, { after }]) => after === undefined);
+  const count = others.length - gone.length;
+  const files = `${count} more ${count === 1 ? 'file' : 'files'}`;
+  const written = count === 0 ? '' : `, and ${isLoss ? 'reverts' : 'writes'} ${files}`;
+  if (gone.length === 0) return written;
+  const [name, { before }] = gone[0]!;
+  const verb = before === undefined ? 'writes and deletes' : 'deletes';
+  return `${written}, and ${verb} ${nameText(name)}${gone.length > 1 ? ' …' : ''}`;
 }
 
 function changeText(name: string, change: FileChange, isLoss: boolean): string {
