@@ -8,6 +8,8 @@ import {
   type FailureGroup,
   type SweepSummary,
 } from '../../framework/harness/sweep/summary.ts';
+import { showsView } from '../../framework/harness/record/layer-call.ts';
+import { Trace } from '../../sim/index.ts';
 import { sum } from '../../framework/harness/sum.ts';
 import { pointTo, runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';
 import { unlessClosed } from '../../framework/harness/workers/node-workers.ts';
@@ -52,7 +54,7 @@ export async function recordFailures(
     const run = tests === undefined ? `seed ${seed}` : `seed ${seed} of ${tests[0]}`;
     const drift =
       `${run} (digest ${digest}) gave a different result when it was run again` +
-      (again.focus?.timelineStyle?.followsLayer === true ? VIEW_HINT : '');
+      (isSame || !Trace.from(again.trace).records.some(showsView) ? '' : VIEW_HINT);
     if (!isSame) return { summary: drifted(summary, drift), folders, traced };
     if (sum([...traced.keys()], ({ events }) => events) < MAX_HELD_EVENTS)
       traced.set(smallest, again);
@@ -61,8 +63,7 @@ export async function recordFailures(
 }
 
 const VIEW_HINT =
-  '. That run was traced, which adds calls of view(). If your code has that method, check that ' +
-  'it changes nothing';
+  '. That run was traced, which adds calls of view(), so check that this method changes nothing';
 
 interface GroupReport {
   readonly folder: string | undefined;

@@ -21,7 +21,6 @@ export const RAFT_LAYER: ReferenceLayer = {
 
 /** A service sees Raft's changes of leader, but none of its other steps. */
 export const SERVICE_ON_RAFT: TimelineStyle = {
-  followsLayer: true,
   redirect: 'ErrWrongLeader',
   lowerLayerState: { role: 'leader' },
 };

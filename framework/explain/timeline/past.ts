@@ -1,6 +1,6 @@
 /** Finds the part of a run that precedes its failure, and the data that the failure is about. */
 import type { HistoryLine } from '../../harness/define/history.ts';
-import { layerCallOf } from '../../harness/record/layer-call.ts';
+import { layerCallOf, viewChangeOf } from '../../harness/record/layer-call.ts';
 import { CHECKED_FIELDS } from '../../harness/pack/view.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
 import type { StoryLine } from '../../harness/judge/verdict.ts';
@@ -117,6 +117,7 @@ export function pastOf(failure: FailedRun): Past {
     events: new Map(records.filter(isEvent).map((record) => [record.event, record])),
     subject: { ...subject, data },
     isStall,
+    hasStory: records.some((one) => isApplying(one) || viewChangeOf(one) !== undefined),
     isShrunk: failure.isShrunk === true,
     overriddenEvents: overriddenEvents(records, failure.plan?.overrides),
     dataFor,
