@@ -34,9 +34,7 @@ export function tableReporter(write: (text: string) => void, width: number): Rep
 /** Prints the table of one solution on the terminal, with a status line. */
 export function terminalReporter(): Reporter {
   const status = new ProgressLine();
-  const table = tableReporter((text) => {
-    print(text);
-  }, pageWidth());
+  const table = tableReporter(print, pageWidth());
   return together(gradeProgress(status), {
     ...table,
     onGradeEnd(grade) {

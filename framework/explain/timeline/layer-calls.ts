@@ -246,7 +246,7 @@ function factOf(past: Past, step: Step, isCited: boolean, isOnPath: boolean): Fa
     lastTimeText(timeUs, twins.at(-1)?.timeUs ?? timeUs),
   ];
   return {
-    ...{ type: 'call', record, event, timeUs, mentions, isCited },
+    ...{ type: 'call', record, event, timeUs, isCited },
     name: `${name} ${isStart ? 'is called' : operationName(args)}`,
     nodes: [node, ...twins.map((twin) => twin.node!)],
     laterEvents: twins.map((twin) => twin.event),
