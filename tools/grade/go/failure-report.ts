@@ -41,7 +41,7 @@ import { diagnoseRaftStall } from '../../../scenarios/lab3-raft/diagnosis/stall.
 import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';
 import { isUsage } from '../../../framework/harness/judge/usage-error.ts';
 import {
-  explainedLines,
+  explainRecorded,
   plainLines,
 } from '../../../framework/report/text/node-explained-failure.ts';
 import { DETAIL_WIDTH, wrapDetail, wrapStack } from './detail-lines.ts';
@@ -290,7 +290,6 @@ export class FailureRecorder {
       tests: invocation.tests,
       traced,
     });
-    const saved = isSaved ? folder : undefined;
     const files = traced.recording.files.map((file) => ({
       ...file,
       path: this.shortPath(file.path),
@@ -300,15 +299,19 @@ export class FailureRecorder {
     const stuck = run.result.class === 'liveness' ? findings : [];
     const recording = { ...traced.recording, files, findings: findings.slice(stuck.length) };
     const maxLines = test.lab === 1 ? JOB_LINES : undefined;
-    const options = { maxLines, width: DETAIL_WIDTH + 3, folder: saved };
+    const options = { maxLines, width: DETAIL_WIDTH + 3 };
     const omitsOutput = log !== undefined;
+    const { lines, event, isPart } = explainRecorded({ ...run, recording, omitsOutput }, options);
+    const replay = `npx faultlab replay ${quoted(folder)}`;
     return [
       ...stuck.flatMap(wrapDetail),
       ...plainLines(adviceLines(run.result, options.width)),
-      ...plainLines(explainedLines({ ...run, recording, omitsOutput }, options)),
+      ...plainLines(lines),
       ...blocked(traced.waiting),
       ...invariantNotes(traced).flatMap(wrapDetail),
       ...(await logLines(run, traced.facts.broken?.rule)),
+      ...(isSaved && event !== undefined ? [`Show an event: ${replay} --event ${event}`] : []),
+      ...(isSaved && isPart === true ? [`All lines: ${replay} --more`] : []),
       ...(isSaved ? [`View: npx faultlab view ${quoted(folder)}`] : []),
     ];
   }

@@ -19,20 +19,18 @@ export function testNames(names: readonly string[]): string {
  * Lists the later kinds of failure, and then explains the first ones, so that the explanation
  * is still on the screen when the report ends.
  * @param explained the number of kinds to explain
- * @param printedCommand a command that the report has given already
  */
 export function failureLines(
   kinds: readonly FailureKind[],
   explained: number,
   width: number,
-  printedCommand?: string,
 ): string[] {
   const detailed = kinds.slice(0, explained).flatMap((kind, i) => {
     const firstWithHint = kinds.findIndex(
       ({ hint, smallest }) =>
         smallest.rule === undefined && hint?.guarantee === kind.hint?.guarantee,
     );
-    return [...kindLines(kind, i + 1, firstWithHint + 1, width, printedCommand), ''];
+    return [...kindLines(kind, i + 1, firstWithHint + 1, width), ''];
   });
   const quiet = kinds[0]?.baseline;
   if (quiet !== undefined) {
@@ -61,13 +59,7 @@ export function failureLines(
  * Formats a failure kind: the symptom, the violated guarantee, and the commands to reproduce it.
  * @param hintedAt the number of the first kind that has the same hint
  */
-function kindLines(
-  kind: FailureKind,
-  number: number,
-  hintedAt: number,
-  width: number,
-  printedCommand: string | undefined,
-): string[] {
+function kindLines(kind: FailureKind, number: number, hintedAt: number, width: number): string[] {
   const { count, tests, smallest, test, where, hint } = kind;
   const reason = oneLine(kind.shrunkReason ?? smallest.reason ?? smallest.verdict);
   const isOther = (kind.shrunkReason ?? smallest.reason) !== smallest.reason;
@@ -104,7 +96,7 @@ function kindLines(
     ...lines,
     ...(kind.advice ?? []).flatMap((text) => wrap(text, '    ', width)).map(pc.yellow),
     ...(kind.explanation ?? []).map((line) => ` ${line}`.trimEnd()),
-    ...(smallest.repro === printedCommand ? [] : [`    rerun      ${smallest.repro}`]),
+    `    rerun    ${smallest.repro}`,
   ];
 }
 

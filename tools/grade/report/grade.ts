@@ -141,7 +141,7 @@ export class GradeTable {
       ...(stub === undefined ? [] : wrap(note, ' ', width)),
       ...(this.repeatedRows === 0 ? [] : wrap(repeats, ' ', width)),
       '',
-      ...failureLines(kinds, maxExplained - Number(isExplained), width, first?.repro),
+      ...failureLines(kinds, maxExplained - Number(isExplained), width),
       ...gradeLines(grade, partLines(grade, this.failedRows, this.unwrittenRows), width),
       ...(next === undefined ? [] : [` ${pc.bold('Next:')} ${clean(next)}`]),
     ].join('\n');
