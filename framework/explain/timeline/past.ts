@@ -117,7 +117,7 @@ export function pastOf(failure: FailedRun): Past {
     events: new Map(records.filter(isEvent).map((record) => [record.event, record])),
     subject: { ...subject, data },
     isStall,
-    hasStory: records.some((one) => isApplying(one) || viewChangeOf(one) !== undefined),
+    hasStory: records.some((one) => (layerCallOf(one)?.index ?? viewChangeOf(one)) !== undefined),
     isShrunk: failure.isShrunk === true,
     overriddenEvents: overriddenEvents(records, failure.plan?.overrides),
     dataFor,
