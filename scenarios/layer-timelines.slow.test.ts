@@ -53,6 +53,13 @@ test('lab 4A follows a request from its call to its result, without Raft', async
   expect(text).not.toContain('AppendEntries');
 });
 
+test('lab 4B shows a reply after its application, and the first attempt of a put', async () => {
+  const text = await timelineOf('kvraft/one-partition', 'K39');
+
+  expect(text).toMatch(/receives put [^:]*:.*?\(reply lost/);
+  expect(text).not.toMatch(/: replies OK \S+ \d+ (\* )?(s\d )+applies put/);
+});
+
 test('lab 4A shows a call that never returns, and the application of its request', async () => {
   const text = await timelineOf('rsm/leader-failure', 'K7');
 

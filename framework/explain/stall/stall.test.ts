@@ -65,6 +65,15 @@ test('summarizes a loop whose numbers rise', async () => {
   ]);
 });
 
+test("a stray request does not stand for another sender's loop", async () => {
+  const ask = (env: Env, n: number): unknown =>
+    (n === 0) === (env.id === 'c') && env.call('a', 'get', { term: n });
+  const { loop } = await stallOf(ask, 'lan', ['c', 'd']);
+  expect(loop).toEqual([
+    expect.stringMatching(/^a receives get \{term:1\} from d: .*of 100 similar steps from c d;/),
+  ]);
+});
+
 test('sees no trend in a number that only names its sender', async () => {
   const clients = ['c', 'd', 'e'];
   const takeTurns = (env: Env, n: number): unknown =>

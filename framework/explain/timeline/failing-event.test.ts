@@ -22,8 +22,8 @@ async function failingLine(check: string, node: string): Promise<string> {
 
 test.each([
   ['uncaught error', 's', 's wakes from a sleep: throws the error'],
-  ['leak', 's', 's wakes from a sleep'],
-  ['leak', 'c', 's wakes from a sleep'],
+  ['leak', 's', 's wakes from a sleep (the run ends in this event)'],
+  ['leak', 'c', 's wakes from a sleep (the run ends in this event)'],
 ])('the failing event of "%s" on %s says only what its own node did', async (check, node, line) => {
   expect(await failingLine(check, node)).toBe(line);
 });

@@ -122,19 +122,23 @@ test('a long run shows its subject, its faults and its last steps', async () => 
 
   expect(lines.slice(1, -2).map((line) => line.replace(/receives .*: | = .*/g, '')))
     .toMatchInlineSnapshot(`
-    [
-      "... 50 lines are left out",
-      "* s disk log[50]",
-      "... 39 lines are left out",
-      "s disk log[90]",
-      "fault crash s, restart at 1.000",
-      "... 105 lines are left out",
-      "s disk log[196]",
-      "s disk log[197]",
-      "s disk log[198]",
-      "s disk log[199]",
-    ]
-  `);
+      [
+        "... 50 lines are left out",
+        "* s disk log[50]",
+        "... 39 lines are left out",
+        "s disk log[90]",
+        "fault crash s, restart at 1.000",
+        "... 101 lines are left out",
+        "s disk log[192]",
+        "s disk log[193]",
+        "s disk log[194]",
+        "s disk log[195]",
+        "s disk log[196]",
+        "s disk log[197]",
+        "s disk log[198]",
+        "s disk log[199]",
+      ]
+    `);
 });
 
 test('one row stands for more than three gaps', async () => {
@@ -142,7 +146,7 @@ test('one row stands for more than three gaps', async () => {
   const lines = await timelineOf(append, requests, { subject: { value: 'wanted' } });
 
   expect(lines.filter((line) => line.startsWith('...'))).toEqual([lines[1]]);
-  expect(lines[1]).toBe('... this is a selection: 191 lines are left out');
+  expect(lines[1]).toBe('... this is a selection: 187 lines are left out');
 });
 
 test.each<[number, Setting]>([
@@ -164,7 +168,7 @@ test.each<[number, Setting]>([
 });
 
 test.each([
-  [60, false, 4],
+  [60, false, 8],
   [60, true, 60],
 ])('a long run with %i faults (shrunk: %s) shows %i', async (length, isShrunk, shown) => {
   const faults = Array.from({ length }, (_, i): FaultAction => {
@@ -209,7 +213,7 @@ test('each of several concurrent requests is shown with its own reply', async ()
 
   const { lines } = failureTimeline({ result, trace: trace.toColumns() });
 
-  expect(lines.map(({ text }) => text).toSorted()).toEqual(
+  expect(lines.map(({ text }) => text.replace('later ', '')).toSorted()).toEqual(
     [1, 2, 3].map((n) => `receives echo ${n} from c: replies ${n}`),
   );
 });
@@ -251,7 +255,12 @@ test('a burst of steps that only raise a counter shares a line', async () => {
   };
   const texts = (await timelineOf(put, [null])).slice(1, -2).map(effectOf);
 
-  expect(texts).toEqual(['s length = 1', 's length 1 -> 4', 's length 4 -> 2', 's length 2 -> 3']);
+  expect(texts).toEqual([
+    's length = 1',
+    's length 1 -> 4 (in 3 steps)',
+    's length 4 -> 2',
+    's length 2 -> 3',
+  ]);
 });
 
 test('what a node logs is shown, but a long run keeps only the end of it', async () => {
@@ -303,7 +312,7 @@ test.each([
 test('a request without a handler is not called lost', async () => {
   const lines = await timelineOf(append, [{ key: 'one' }], { method: 'putt' });
 
-  expect(lines).toContain('s receives putt {key:one} from c: has no handler for it');
+  expect(lines).toContain('s receives putt {key:one} from c: has no handler for it at this time');
 });
 
 test.each([
@@ -408,7 +417,7 @@ test('a long timeline gives its room to the key of the failure', async () => {
   const { lines } = failureTimeline({ result, focus: undefined, trace: trace.toColumns() });
 
   expect(lines.filter(({ text }) => text.startsWith('a '))).toHaveLength(8);
-  expect(lines.filter(({ text }) => text.startsWith('b '))).toHaveLength(4);
+  expect(lines.filter(({ text }) => text.startsWith('b '))).toHaveLength(8);
 });
 
 test.each([
@@ -639,4 +648,55 @@ test('a bulk file that a wipe has erased is created again', async () => {
     'creates log (4 bytes)',
     'appends to the existing file log (4 -> 8 bytes)',
   ]);
+});
+
+test('a handler that waits has one arrival, and replies after its later steps', async () => {
+  const put = async (env: Env): Promise<string> => {
+    env.show({ step: 1 });
+    await env.sleep(1);
+    env.show({ step: 2 });
+    return 'ok';
+  };
+
+  expect((await timelineOf(put, [7])).slice(1, 4)).toEqual([
+    's receives put 7 from c: later replies ok',
+    's step = 1',
+    's after receiving put 7 from c: step 1 -> 2',
+  ]);
+});
+
+test("a user's values keep their form", async () => {
+  const put = (env: Env, pin: string): unknown => {
+    env.show({ pin });
+    return { notes: pin };
+  };
+  const text = (await timelineOf(put, ['', '007', '7'])).join('\n');
+
+  expect(text).toContain('pin "007" -> "7"');
+  expect(text).toContain('replies {notes:"007"}');
+});
+
+test('a run of 50 lines is shown whole if nothing says which of them matter', async () => {
+  const lines = await timelineOf(append, keyed(50));
+  expect(lines.filter((line) => line.includes('receives put'))).toHaveLength(50);
+});
+
+test.for<[string, (disk: Env['disk']) => void, string]>([
+  ['a rename', (disk) => disk.rename('tmp', 'out'), 'writes tmp and renames it to out (2 bytes)'],
+  [
+    'a copy and a deletion',
+    (disk) => {
+      disk.write('out', 'ab');
+      disk.remove('tmp');
+    },
+    'creates out (2 bytes), and writes and deletes tmp',
+  ],
+])('%s of a bulk file names both files', async ([, move, text]) => {
+  const put = ({ disk }: Env): void => {
+    disk.write('tmp', 'ab');
+    move(disk);
+  };
+  const focus = { timelineStyle: { hasBulkFiles: true } };
+
+  expect((await timelineOf(put, [1], { focus })).join('\n')).toContain(text);
 });

@@ -27,7 +27,7 @@ const OVERLAPPING = [request(0), request(1), reply(1, 'b'), reply(0, 'a')];
 
 test('an earlier Go trace pairs replies that overtake each other', () => {
   expect(timelineOf(pairRepliesByNumber, OVERLAPPING)).toEqual([
-    'receives get 0 from c: replies a',
+    'receives get 0 from c: later replies a',
     'receives get 1 from c: replies b',
   ]);
 });

@@ -25,10 +25,16 @@ test('a shrink that has removed nothing says so', () => {
   expect(shrunkFrom(0, 0)).toMatch(/^Shrinking removed nothing/);
 });
 
-test('a count of planned faults names those that affect single messages', () => {
+test('a pause of 0 ms is left out of an operation, but no other duration', () => {
+  const clients = [{ id: 'c0', settings: {}, intents: [{ op: 'set', ttlMs: 0, thinkMs: 0 }] }];
+  const shrunk = { plan: { ...plan, clients }, before: { ...after, intents: 6 }, after, runs: 1 };
+  expect(shrunkBlock(shrunk as unknown as Shrunk, 10)).toMatch(/c0 +set ttlMs=0$/m);
+});
+
+test('the faults of single messages are not counted among the original ones', () => {
   const overrides = [{ fate: 'drop' }, { fate: { delayUs: 20_000 } }];
   const sizes = { before: { ...after, faults: 11 }, after: { ...after, overrides: 2 } };
   expect(shrinkingText({ plan: { ...plan, overrides }, ...sizes } as unknown as Shrunk)).toMatch(
-    /2 of the 11 original faults \(counting 2 lost or delayed messages\)\.$/,
+    /none of the original faults, and 2 lost or delayed messages\.$/,
   );
 });
