@@ -82,15 +82,7 @@ async function runOnce(
     const folder = writeRun(target, report);
     if (options.out !== undefined && isAsExpected(result))
       writeOutFolder(options.out, report.outputs);
-    // Warn about faults that had no effect only if the user specified the faults. It is normal for
-    // a randomly generated fault to have no effect.
-    const written = { unmatchedOverrides: 0, idleFaults: result.idleFaults ?? [] };
-    const remarks = unmatchedTexts(file === undefined ? { ...report, ...written } : report);
-    if (file !== undefined) {
-      const rerun = (plan: Plan): ReturnType<Runs['run']> =>
-        runs.run({ from: { plan }, isTraced: false, tracesConsole: true });
-      remarks.push(...(await misfitTexts(report, rerun)));
-    }
+    const remarks = await planRemarks(runs, report, file !== undefined);
     const { tried = 0, exitCode } =
       expected !== undefined && result.verdict === 'pass'
         ? await reportNearby(runs, { file: file!, expected, report }, options)
@@ -130,6 +122,16 @@ async function runOnce(
   } finally {
     await runs.close();
   }
+}
+
+/** Returns warnings about the parts of a plan that have had no effect. */
+async function planRemarks(runs: Runs, report: JobReport, isFromFile: boolean): Promise<string[]> {
+  // It is normal for a randomly generated fault to have no effect, so only the user's ones count.
+  const written = { unmatchedOverrides: 0, idleFaults: report.result.idleFaults ?? [] };
+  if (!isFromFile) return unmatchedTexts({ ...report, ...written });
+  const rerun = (plan: Plan): ReturnType<Runs['run']> =>
+    runs.run({ from: { plan }, isTraced: false, tracesConsole: true });
+  return [...unmatchedTexts(report), ...(await misfitTexts(report, rerun))];
 }
 
 /**
