@@ -112,6 +112,10 @@ function factOf(exchanges: Exchanges, { records, files }: Series): Fact {
     ([, a], [, b]) => rankOf(b) - rankOf(a),
   ) as [[string, FileChange], ...[string, FileChange][]];
   const isLoss = label === 'revert';
+  // The line has the time of the first write, which may be to a temporary file.
+  const [[firstName, { before, after }]] = [...files] as [[string, FileChange]];
+  const start =
+    (before ?? after) === undefined && !isLoss ? `writes ${nameText(firstName)}, then ` : '';
   const cause = isLoss ? undefined : exchanges.causeOf(event);
   // The line has the time of the first write, at which a much earlier message has not arrived.
   const trigger = cause !== undefined && timeUs - cause.timeUs < CAUSE_US ? cause : undefined;
@@ -123,7 +127,7 @@ function factOf(exchanges: Exchanges, { records, files }: Series): Fact {
     places: [...files.keys()],
     isAboutSubject: [...files.values()].some(({ isAboutSubject }) => isAboutSubject),
     isSetback: [...files.values()].some(({ before }) => before !== undefined),
-    text: () => changeText(nameText(name), main, isLoss) + othersText(others, isLoss),
+    text: () => start + changeText(nameText(name), main, isLoss) + othersText(others, isLoss),
     cause: (room) =>
       isLoss ? 'crash' : exchanges.causeText(trigger, isWhole(room) ? CAUSE_ROOM : room, event),
     remarks: () => [timeText(lastUs) === timeText(timeUs) ? '' : `until ${timeText(lastUs)}`],
@@ -137,9 +141,7 @@ function othersText(others: readonly [string, FileChange][], isLoss: boolean): s
   const files = `${count} more ${count === 1 ? 'file' : 'files'}`;
   const written = count === 0 ? '' : `, and ${isLoss ? 'reverts' : 'writes'} ${files}`;
   if (gone.length === 0) return written;
-  const [name, { before }] = gone[0]!;
-  const verb = before === undefined ? 'writes and deletes' : 'deletes';
-  return `${written}, and ${verb} ${nameText(name)}${gone.length > 1 ? ' …' : ''}`;
+  return `${written}, and deletes ${nameText(gone[0]![0])}${gone.length > 1 ? ' …' : ''}`;
 }
 
 function changeText(name: string, change: FileChange, isLoss: boolean): string {

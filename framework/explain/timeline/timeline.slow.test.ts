@@ -689,7 +689,7 @@ test.for<[string, (disk: Env['disk']) => void, string]>([
       disk.write('out', 'ab');
       disk.remove('tmp');
     },
-    'creates out (2 bytes), and writes and deletes tmp',
+    'writes tmp, then creates out (2 bytes), and deletes tmp',
   ],
 ])('%s of a bulk file names both files', async ([, move, text]) => {
   const put = ({ disk }: Env): void => {
