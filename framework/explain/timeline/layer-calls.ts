@@ -229,7 +229,7 @@ function factOf(past: Past, step: Step, isCited: boolean, isOnPath: boolean): Fa
   const mentions = past.mentions([args, result, inner?.result, { index }], [node]) + named.length;
   const isPending = isStart && partner === undefined;
   const [start, end] = isStart ? [step, partner] : [partner, step];
-  const values = [name, args, result ?? inner?.result, index];
+  const values = [name, args, result ?? inner?.result, index, isStart];
   // An item that stays the same matters in a cited step and in a restore, and a status on the path.
   const shown = named.filter(
     (item) =>
