@@ -145,7 +145,8 @@ test('a port that is in use is reported', async () => {
 });
 
 test('under a debugger, code may take longer than the hang limit', async () => {
-  const file = scenarioFile('slow', 'for (let i = 0; i < 2e9; i++);');
+  // The watchdog needs about a second to confirm a hang, and a fast CPU runs one loop in less.
+  const file = scenarioFile('slow', 'for (let i = 0; i < 2e9; i++);'.repeat(3));
   const env = { ...SHORT_HANG, NODE_OPTIONS: '--inspect=127.0.0.1:0' };
 
   const plain = await start(['run', file], { cwd, env: SHORT_HANG }).done;
