@@ -46,7 +46,7 @@ describe('JUnit', () => {
     expect(file).toContain('<testcase classname="a/b" name="seed 8" time="1.234"/>');
     expect(file).toContain('name="all seeds"');
     expect(file).toContain(
-      'message="probe &quot;p&lt;&quot; was never reached; expected within 1 seeds"',
+      'message="probe &quot;p&lt;&quot; was never reached; expected within 1 seed"',
     );
   });
 

@@ -47,11 +47,8 @@ describe('toPass', () => {
   test('fails with verdict, check, reason, story, and the line to run the seed again', async () => {
     const text = await textOf(() => expect(runScenario(lock, failing, wrong)).toPass());
 
-    expect(text).toMatch(
-      new RegExp(
-        `^VIOLATION  lock/chaos  seed ${failing}  digest \\w{16}  \\[mutual exclusion]\\n`,
-      ),
-    );
+    expect(text).toContain(`VIOLATION  lock/chaos  seed ${failing}  [mutual exclusion]\n`);
+    expect(text).toMatch(/^ {3}digest [0-9a-f]{16}$/m);
     expect(text).toContain('failed check: "at most one client holds a lock at a time"');
     expect(text).toMatch(/c\d acquired lock "l\d" while client c\d still held it/);
     expect(text).toMatch(/^ +\d+\.\d+ s {2}c\d +acquire\("l\d"\) by "c\d" {2}\(fails here\)$/m);
@@ -68,10 +65,10 @@ describe('toPass', () => {
     });
 
     expect(await textOf(() => expect(runScenario(own, 1)).toPass())).toMatch(
-      /^VIOLATION .*\n +failed check: "the sum is right"\n +it is 7\n/,
+      /^VIOLATION .*\[the sum is right]\n +it is 7\n/,
     );
     expect(await textOf(() => expect(runScenario(lock, failing, wrong)).toPass())).toMatch(
-      /mutual exclusion[^]*at most one client holds[^]*acquired lock/,
+      /mutual exclusion]\n.*acquired lock/,
     );
   });
 
@@ -142,9 +139,7 @@ describe('in a property', () => {
     const file = /rerun +npx faultlab replay (\S+) /.exec(text)?.[1] ?? '';
 
     expect(message).toMatch(/\{ seed: 5, path: "[\d:]+", endOnFailure: true \}/);
-    expect(text).toMatch(
-      /^VIOLATION {2}lock\/chaos {2}seed generated-\d+ .*\n.*\n.* acquired lock /,
-    );
+    expect(text).toMatch(/^VIOLATION {2}lock\/chaos {2}seed generated-\d+ .*\n.* acquired lock /);
     // The file must hold the smallest plan, not an earlier one.
     expect(readPlan(file)).toEqual({ ...shown, code: { specimen: 'LK1' } });
     expect(shown.clients.flatMap(({ intents }) => intents).length).toBeLessThan(6);
