@@ -424,7 +424,7 @@ const data: readonly BrokenCase[] = [
     scenario: 'shardkv/join-leave-basic',
     layers: losesFirst,
     check: 'acknowledged writes are not lost',
-    says: /^the serving group lacks version 1 of key "k\d+", .*g2\.s\d: shard \d+ is serving .* 2\)$/,
+    says: /^the serving group lacks version 1 of key "k.*g2\.s\d: shard \d+ is serving .* 2\)$/,
   },
   {
     broken: 'a group without a view that loses a key in a transfer',

@@ -61,7 +61,8 @@ test('shows the step into a loop, and then the loop once, whatever was lost', as
 test('summarizes a loop whose numbers rise', async () => {
   const { loop } = await stallOf((env, n) => env.call('a', 'get', { term: n }));
   expect(loop).toEqual([
-    'a receives get {term:0} from c: replies busy (one of 100 similar steps; term goes from 0 to 99)',
+    'a receives get {term:0} from c: replies busy ' +
+      '(one of 100 similar steps; term goes from 0 to 99)',
   ]);
 });
 

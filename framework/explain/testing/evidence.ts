@@ -239,8 +239,8 @@ export class Evidence {
   /** Compares the sizes in a line about bulk files with the writes before it, and with its own. */
   private hasFile({ text, event, isInLoop }: TimelineLine, cited: readonly TraceRecord[]): boolean {
     const pattern =
-      /(creates|appends to|overwrites|renames it to) (?:the existing file )?(\S+) \((?:(\d+) -> )?(\d+) bytes\)/;
-    const [, verb, file, before, size] = pattern.exec(text) ?? [];
+      /(creates|appends to|overwrites|renames it to) (\S+) \((?:(\d+) -> )?(\d+) bytes\)/;
+    const [, verb, file, before, size] = pattern.exec(text.replace('the existing file ', '')) ?? [];
     if (verb === undefined || isInLoop === true) return true;
     const isOfFile = ({ kind, label, payload }: TraceRecord): boolean =>
       kind === 'save' &&
@@ -261,7 +261,7 @@ export class Evidence {
     );
   }
 
-  /** Returns false if a cause names a message that has not led to the event, or not at that moment. */
+  /** Returns false unless the named message has led to the event, when the cause says. */
   private hasCause(cause: string, event: number): boolean {
     const [, verb, message, sender] =
       /^(receives|after receiving) (?!no reply)(.*) from (.+?)(?: \(|$)/s.exec(cause) ?? [];
