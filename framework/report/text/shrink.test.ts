@@ -35,6 +35,6 @@ test('the faults of single messages are not counted among the original ones', ()
   const overrides = [{ fate: 'drop' }, { fate: { delayUs: 20_000 } }];
   const sizes = { before: { ...after, faults: 11 }, after: { ...after, overrides: 2 } };
   expect(shrinkingText({ plan: { ...plan, overrides }, ...sizes } as unknown as Shrunk)).toMatch(
-    /none of the original faults, but 2 lost or delayed messages\.$/,
+    /none of the original faults, but has 2 lost or delayed messages\.$/,
   );
 });
