@@ -44,6 +44,11 @@ test('lab 1 shows the history of a task that ran twice, and each attempt on one 
   expect(text).toMatch(/State at \S+ s: coordinator map tasks 0\.\.23 done/);
 });
 
+test('lab 3 shows the delivery of an entry only if it fails the run', async () => {
+  const text = await timelineOf('raft/chaos-5', 'R31');
+  expect(text.match(/Raft delivers an entry \{index:\d+\}/g)).toHaveLength(1);
+});
+
 test('lab 4A follows a request from its call to its result, without Raft', async () => {
   const text = await timelineOf('rsm/leader-partition', 'K1');
 
