@@ -379,7 +379,7 @@ export const RECORDED_EVENTS: Readonly<Record<string, number>> = {
   'kvraft/unreliable': 3100,
   'lambda/bad-disks': 2200,
   'lambda/burst': 3100,
-  'lambda/chaos': 2700,
+  'lambda/chaos': 2800,
   'lambda/crash-at-point': 2000,
   'lambda/deposed-server': 3600,
   'lambda/idle-function': 400,
