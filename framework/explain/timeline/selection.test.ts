@@ -19,3 +19,17 @@ test('a long run keeps the reply that was held longest, however many steps follo
 
   expect(events.filter((event) => event < 90)).toEqual([50]);
 });
+
+test("an operation's polling displaces neither the first nor the last of its other requests", () => {
+  const facts = Array.from({ length: 100 }, (_, event): Fact => ({
+    ...{ type: 'request', event, timeUs: event, nodes: ['s0'], sender: 'c0', text: () => '' },
+    ...{ name: event < 20 ? 'put' : 'get', isAttempt: true },
+  }));
+  const past = { subject: { nodes: ['s0'] }, overriddenEvents: new Set() } as unknown as Past;
+
+  const puts = selectRows(facts, past, 40)
+    .filter(isFact)
+    .filter(({ name }) => name === 'put');
+
+  expect(puts.map(({ event }) => event)).toEqual([0, 19]);
+});
