@@ -15,6 +15,12 @@ export function flapProblem(flapMs: FlapMs | undefined): Problem | undefined {
   };
 }
 
+/** Returns the end of a fault's description, which is empty unless the fault flaps. */
+export function flapText(flapMs: FlapMs | undefined): string {
+  if (flapMs === undefined) return '';
+  return ` (repeatedly on for ${flapMs[0]} ms and off for ${flapMs[1]} ms)`;
+}
+
 /** Starts a fault by calling `begin`. If `flapMs` is set, turns it off and on repeatedly. */
 export function flapping(
   { kernel }: FaultSite,

@@ -700,3 +700,13 @@ test.for<[string, (disk: Env['disk']) => void, string]>([
 
   expect((await timelineOf(put, [1], { focus })).join('\n')).toContain(text);
 });
+
+test('a fault that flaps is not shown as continuous', async () => {
+  const faults: FaultAction[] = [
+    { id: 'f', kind: 'partition', groups: [['s'], ['c']], flapMs: [15, 20], atMs: 0, untilMs: 90 },
+  ];
+
+  expect(await timelineOf(() => 'ok', [1, 2], { faults })).toContain(
+    'fault partition s | c (repeatedly on for 15 ms and off for 20 ms), until 0.090',
+  );
+});

@@ -154,6 +154,15 @@ describe('two runs aligned by cause', () => {
     },
   );
 
+  test('a fault that flaps matches its wording in an older trace', () => {
+    const now = describeFault({ id: 'f0', kind: 'cut', atMs: 0, to: 'n', flapMs: [5, 10] });
+    const traceWith = (text: string): Trace => traceOf({ kind: 'fault', text }, [1, 0, 0, start]);
+    const changes = (node: string): number =>
+      new Alignment(traceWith(`cut all messages to ${node}`), traceWith(now)).count().changed;
+
+    expect([changes('n'), changes('m')]).toEqual([0, 1]);
+  });
+
   test('notes from the setup do not affect the matching', () => {
     const fault = (text: string): Draft => ({ kind: 'fault', label: 'f0', text });
     const a = traceOf(fault('crash a'), [1, 0, 0, start]);

@@ -43,9 +43,15 @@ export function isSame(a: TraceRecord, b: TraceRecord): boolean {
   );
 }
 
-/** Traces before version 0.11.0 have another wording for a crash point. */
+/**
+ * Traces before version 0.11.0 have another wording for a crash point, and those before 0.20.0 do
+ * not say that a fault flaps.
+ */
 function comparableText({ kind, text }: TraceRecord): string | undefined {
-  return kind === 'fault' ? text?.replace(/(\d+)[a-z]{2} call to env$/, 'env call $1') : text;
+  if (kind !== 'fault') return text;
+  return text
+    ?.replace(/(\d+)[a-z]{2} call to env$/, 'env call $1')
+    .replace(/ \(repeatedly on .*\)$/, '');
 }
 
 /** The number of characters for a value that differs. */
