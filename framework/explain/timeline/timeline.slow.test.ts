@@ -710,3 +710,30 @@ test('a fault that flaps is not shown as continuous', async () => {
     'fault partition s | c (repeatedly on for 15 ms and off for 20 ms), until 0.090',
   );
 });
+
+test("a line for several servers does not put a slow one's reply before its write", async () => {
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace, plan: { profile: 'lan' } });
+  for (const [id, waitMs] of Object.entries({ quick: 2, slow: 5 })) {
+    world.addNode(id, (env) =>
+      env.serve({
+        put: async () => {
+          await env.sleep(waitMs);
+          if (id === 'slow') env.show({ isWritten: true });
+          return 'ok';
+        },
+      }),
+    );
+  }
+  world.addNode('c', async (env) => {
+    const first = env.call('quick', 'put', 1);
+    await env.sleep(1);
+    await Promise.all([first, env.call('slow', 'put', 1)]);
+  });
+  await world.run({ untilMs: 1000 });
+  const run = { result: { verdict: 'violation' } as RunResult, trace: trace.toColumns() };
+
+  expect(failureTimelineLines(run, 200, {}).join('\n')).toMatch(
+    /quick slow +receives put 1 from c: later replies ok/,
+  );
+});
