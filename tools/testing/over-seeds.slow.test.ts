@@ -37,12 +37,15 @@ describe('a scenario over many seeds, as one test', () => {
     let first = 1;
     while ((await runScenario(lock, first, { layers })).result.verdict === 'pass') first++;
 
+    const { digest } = (await runScenario(lock, first, { layers })).result;
+
     const failed = overSeeds(lock, { seeds: 60, layers, code });
     await expect(failed).rejects.toThrow(SeedsFailed);
     for (const part of [
       `VIOLATION  lock/chaos  seed ${first}  [mutual exclusion]\n`,
       'failed check: "at most one client holds a lock at a time"',
       'what happened (* = related to the failure)',
+      `digest ${digest}`,
       `rerun    npx faultlab run lock/chaos --seed ${first} --bug LK1  #`,
       `${first - 1} seeds passed before this failure`,
     ]) {
