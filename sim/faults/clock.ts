@@ -8,7 +8,7 @@ import {
   type FaultBase,
   type FaultKind,
 } from './fault-kind.ts';
-import { flapping, flapProblem, type FlapMs } from './flapping.ts';
+import { flapping, flapProblem, flapText, type FlapMs } from './flapping.ts';
 import { describeTarget, nodesOf, type NodeTarget } from './target.ts';
 
 /**
@@ -58,7 +58,7 @@ export const clock: FaultKind<ClockFault> = {
     }
     return flagProblem('untilSend', untilSend) ?? flapProblem(flapMs);
   },
-  describe({ node, offsetMs = 0, driftPpm = 0, skipMs = 0, untilSend = false }) {
+  describe({ node, offsetMs = 0, driftPpm = 0, skipMs = 0, untilSend = false, flapMs }) {
     const parts = [
       ...(skipMs === 0 ? [] : [`skips ${untilSend ? 'up to ' : ''}${skipMs} ms`]),
       ...(offsetMs === 0 ? [] : [`${Math.abs(offsetMs)} ms ${offsetMs < 0 ? 'behind' : 'ahead'}`]),
@@ -66,9 +66,10 @@ export const clock: FaultKind<ClockFault> = {
         ? []
         : [`${percentText(Math.abs(driftPpm))} too ${driftPpm < 0 ? 'slow' : 'fast'}`]),
     ];
+    // Only an offset or a drift flaps. A skip happens once.
     return skipMs > 0 && parts.length === 1
       ? `make ${describeTarget(node)} time out (clock ${parts[0]})`
-      : `clock of ${describeTarget(node)} ${parts.join(', ')}`;
+      : `clock of ${describeTarget(node)} ${parts.join(', ')}${flapText(flapMs)}`;
   },
   start(site, { id, node, offsetMs = 0, driftPpm = 0, skipMs = 0, untilSend = false, flapMs }) {
     const machines = nodesOf(node).map((name) => site.machine(name));

@@ -1,5 +1,5 @@
 import type { FaultBase, FaultKind } from './fault-kind.ts';
-import { flapping, flapProblem, type FlapMs } from './flapping.ts';
+import { flapping, flapProblem, flapText, type FlapMs } from './flapping.ts';
 import { describeEnds, describeShare, onMessages } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
@@ -16,8 +16,9 @@ export const cut: FaultKind<Cut> = {
   describe(action, style) {
     // In labrpc, a reply travels on the connection of its request, whatever its own direction.
     const isOneWay = (action.from ?? action.to) !== undefined && action.types === undefined;
-    if (style !== 'labrpc' || !isOneWay) return `cut ${describeShare(action)}`;
-    return `cut all calls${describeEnds(action)} (both request and reply)`;
+    const flaps = flapText(action.flapMs);
+    if (style !== 'labrpc' || !isOneWay) return `cut ${describeShare(action)}${flaps}`;
+    return `cut all calls${describeEnds(action)} (both request and reply)${flaps}`;
   },
   start: (site, action) =>
     flapping(site, action.id, action.flapMs, () =>

@@ -285,6 +285,14 @@ describe('the trace', () => {
     expect(describeFault(faults[0]!)).toBe('partition a b | c');
   });
 
+  test.each([
+    [{ offsetMs: 50 }, 'clock of a 50 ms ahead (repeatedly on for 5 ms and off for 9 ms)'],
+    [{ skipMs: 50 }, 'make a time out (clock skips 50 ms)'],
+  ])('a clock fault with %j and flapMs is described as "%s"', (error, text) => {
+    const fault = { id: 'f', kind: 'clock', node: 'a', atMs: 0, flapMs: [5, 9] } as const;
+    expect(describeFault({ ...fault, ...error })).toBe(text);
+  });
+
   test('a one-way cut on a labrpc network is described by its requests', () => {
     const text = describeFault({ id: 'f', kind: 'cut', to: 'a', atMs: 0 }, 'labrpc');
     expect(text).toBe('cut all calls to a (both request and reply)');

@@ -15,7 +15,6 @@ import { diskFull, type DiskFull } from './disk-full.ts';
 import { diskSlow, type DiskSlow } from './disk-slow.ts';
 import { duplicate, type Duplicate } from './duplicate.ts';
 import type { FaultKind } from './fault-kind.ts';
-import { flapText } from './flapping.ts';
 import { lateWakes, type LateWakes } from './late-wakes.ts';
 import { limp, type Limp } from './limp.ts';
 import { loss, type Loss } from './loss.ts';
@@ -104,6 +103,5 @@ export function kindOf(action: FaultAction): FaultKind<FaultAction> {
 
 /** Describes an action for a trace, for example `crash s0` or `partition c0 | s0 c1`. */
 export function describeFault(action: FaultAction, style?: NetworkProfile['style']): string {
-  const text = kindOf(action).describe(action, style);
-  return 'flapMs' in action ? text + flapText(action.flapMs) : text;
+  return kindOf(action).describe(action, style);
 }

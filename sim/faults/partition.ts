@@ -1,5 +1,5 @@
 import type { FaultBase, FaultKind } from './fault-kind.ts';
-import { flapping, flapProblem, type FlapMs } from './flapping.ts';
+import { flapping, flapProblem, flapText, type FlapMs } from './flapping.ts';
 
 /**
  * Partitions the network: two nodes that are in groups but share none cannot communicate. A node
@@ -30,7 +30,8 @@ export function areSeparated(groups: Partition['groups']): (from: string, to: st
 export const partition: FaultKind<Partition> = {
   isAwaited: () => true,
   problem: ({ flapMs }) => flapProblem(flapMs),
-  describe: ({ groups }) => `partition ${groups.map((group) => group.join(' ')).join(' | ')}`,
+  describe: ({ groups, flapMs }) =>
+    `partition ${groups.map((group) => group.join(' ')).join(' | ')}${flapText(flapMs)}`,
   start(site, { id, groups, flapMs }) {
     const covers = areSeparated(groups);
     const meets = (): void => site.matched(id);
