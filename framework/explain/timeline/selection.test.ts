@@ -20,7 +20,7 @@ test('a long run keeps the reply that was held longest, however many steps follo
   expect(events.filter((event) => event < 90)).toEqual([50]);
 });
 
-test("an operation's polling displaces neither the first nor the last of its other requests", () => {
+test("an operation's polling displaces neither its first nor its last other request", () => {
   const facts = Array.from({ length: 100 }, (_, event): Fact => ({
     ...{ type: 'request', event, timeUs: event, nodes: ['s0'], sender: 'c0', text: () => '' },
     ...{ name: event < 20 ? 'put' : 'get', isAttempt: true },
