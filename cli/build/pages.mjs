@@ -70,6 +70,8 @@ async function bundle(input, output) {
         output,
         // Vite passes this to its helper for dynamic imports, which does not use it here.
         transform: { define: { 'import.meta': '{}' } },
+        // A chunk then need not export its constants, which makes every download smaller.
+        optimization: { inlineConst: { mode: 'all', pass: 3 } },
         preserveEntrySignatures: 'allow-extension',
         onLog(_level, log, handler) {
           if (/externalized for browser/.test(log.message)) throw new Error(log.message);
