@@ -2,12 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Annotation } from './annotation.ts';
 import { checkOperations } from './check.ts';
 import type { Operation } from './history/operation.ts';
-import {
-  annotate,
-  linearizationInfo,
-  type DescribedPart,
-  type InfoLimits,
-} from './linearization-info.ts';
+import { linearizationInfo, type DescribedPart, type InfoLimits } from './linearization-info.ts';
 import { registerModel, type RegisterInput, type RegisterOutput } from './models/register.ts';
 import { versionedKvModel } from './models/versioned-kv.ts';
 import { done, pending } from './testing/build-history.ts';
@@ -118,10 +113,8 @@ describe('annotations', () => {
   };
   const note: Annotation = { clientId: 1, start: 1, description: 'note' };
 
-  test('are passed through unchanged, and more can be added', () => {
+  test('are passed through unchanged', () => {
     const info = linearizationInfo(model, history, result, [crash]);
-    expect(info.annotations).toEqual([crash]);
-    expect(annotate(info, [note]).annotations).toEqual([crash, note]);
     expect(info.annotations).toEqual([crash]);
   });
 

@@ -132,17 +132,6 @@ export function linearizationInfo<S, I, O>(
   };
 }
 
-/**
- * Returns a copy of `info` with more annotations.
- * @throws TypeError if an annotation is malformed
- */
-export function annotate(
-  info: LinearizationInfo,
-  annotations: readonly Annotation[],
-): LinearizationInfo {
-  return { ...info, annotations: [...info.annotations, ...validAnnotations(annotations)] };
-}
-
 function describe<S, I, O>(model: Model<S, I, O>, operation: Operation<I, O>): DescribedOperation {
   const { clientId, call, return: end } = operation;
   const metadata = describeMetadata(model, operation.metadata);

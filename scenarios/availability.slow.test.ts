@@ -79,23 +79,6 @@ describe('a Raft that cannot fail over', () => {
     expect(result.availability!.stalledMs).toBeGreaterThan(3000);
   });
 
-  test('still passes a stored plan with a slow network', async () => {
-    const { plan } = await runExperiment('raft', {
-      ...SMALL,
-      latency: 20,
-      crash: 's0@2s',
-      time: '3s',
-    });
-    const implementation = { name: 'fixed', evaluate: () => layers };
-    const stored = { ...plan, faultlab: '0.12.0' };
-    const { result } = await runPlan(registry.scenario('raft'), stored, {
-      host: nodeHost(),
-      implementation,
-    });
-
-    expect(result.verdict).toBe('pass');
-  });
-
   test.for(['60ms', '20ms@1s', 's1=20ms'])(
     'passes with its stall on record if the latency is %s',
     async (latency) => {

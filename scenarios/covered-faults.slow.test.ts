@@ -1,8 +1,7 @@
 /** The further faults under which progress is due, and the promises that nobody has made. */
 import { describe, expect, test } from 'vitest';
 import { defineScenario } from '../framework/harness/index.ts';
-import { nodeHost } from '../framework/harness/run/node-host.ts';
-import { runPlan, type Run } from '../framework/harness/run/run-plan.ts';
+import type { Run } from '../framework/harness/run/run-plan.ts';
 import { summarise } from '../framework/harness/sweep/tally.ts';
 import { passText } from '../framework/report/text/pass.ts';
 import { sweepSurvivalTexts } from '../framework/report/text/survival.ts';
@@ -43,15 +42,10 @@ describe.for<FaultAction>([
 ])('a $kind that $id', (fault) => {
   const options = { ...SMALL, crash: 's0@2s', faults: [fault], layers: fixedLeader };
 
-  test('excuses a stall only in a plan of 0.17.0', async () => {
-    const { result, plan } = await runExperiment('raft', options);
-    const stored = await runPlan(
-      registry.scenario('raft'),
-      { ...plan, faultlab: '0.17.0' },
-      { host: nodeHost(), implementation: { name: 'fixed', evaluate: () => fixedLeader } },
-    );
+  test('excuses no stall', async () => {
+    const { result } = await runExperiment('raft', options);
 
-    expect([result.checkTitle, stored.result.verdict]).toEqual([STALL, 'pass']);
+    expect(result.checkTitle).toBe(STALL);
   });
 });
 

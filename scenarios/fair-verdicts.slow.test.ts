@@ -5,7 +5,6 @@ import type { JsonObject, Plan } from '../framework/harness/define/plan.ts';
 import { defineScenario } from '../framework/harness/define/scenario.ts';
 import { worldChoices } from '../framework/harness/define/world-choices.ts';
 import { parseExperiment } from '../framework/harness/experiment/settings.ts';
-import { drawLinkedPlan } from '../framework/harness/define/upgrade.ts';
 import { isOpenScenario, makePlan } from '../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';
@@ -74,15 +73,10 @@ describe('naming what a seed already has', () => {
 describe('a harsh network', () => {
   const reordering = { profile: 'lab-long-reordering', time: '1s' };
 
-  test('that the scenario draws stays, unless the plan is older', async () => {
+  test('that the scenario draws stays', async () => {
     const { result, plan } = await runExperiment('raft', { ...reordering, bug: 'R43' });
-    const scenario = registry.scenario('raft');
-    const linked = drawLinkedPlan(scenario, { faultlab: '0.15.0' }, (params, faultlab) =>
-      makePlan(scenario, '1', { params, faultlab, profile: makePlan(scenario, '1').profile }),
-    );
 
     expect([plan.keepsProfile, result.class]).toEqual([true, 'liveness']);
-    expect([linked.hasChosenEnvironment, linked.keepsProfile]).toEqual([true, undefined]);
   });
 
   test.for([{ profile: 'jepsen' }, { rate: 31 }, { params: { applyMs: 10 } }])(
@@ -115,7 +109,7 @@ test('an experiment on wan says where its nodes are, although the network heals'
 });
 
 describe('a deadline starts only after', () => {
-  test('a harsh profile has been healed, unless the plan is older', async () => {
+  test('a harsh profile has been healed', async () => {
     const { result, plan } = await runExperiment('farm', { profile: 'jepsen', time: 300, loss: 0 });
     const stored = { ...plan, hasChosenEnvironment: undefined };
     const before = await runPlan(registry.scenario('farm'), stored, { host: nodeHost() });

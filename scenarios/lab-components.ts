@@ -27,7 +27,7 @@ export const labComponents: Readonly<Record<1 | 2 | 3 | 4 | 5, readonly LabCompo
     },
   ],
   4: [
-    { name: 'rsm', layers: ['makeRsm'], builders: ['rsmOf', 'perfectRsm'], ...ON_RAFT },
+    { name: 'rsm', layers: ['makeRsm'], builders: ['rsmOf'], ...ON_RAFT },
     {
       name: 'kvraft',
       layers: ['makeReplicatedKvServer', 'makeReplicatedKvClerk'],

@@ -7,7 +7,7 @@ import type { Scenario } from '../framework/harness/define/scenario.ts';
 import { searchNearby } from '../framework/harness/regression/nearby-plans.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';
-import { shrink } from '../framework/harness/shrink/shrink.ts';
+import { shrink } from '../framework/harness/testing/shrink.ts';
 import { clerkPorts, clerkRules, kvClerk, kvInvariant } from '../kvsrv/index.ts';
 import { raftInvariant } from '../raft/index.ts';
 import type { LabInvariant } from '../sim/index.ts';

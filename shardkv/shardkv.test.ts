@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { handlersOf, type KvClerk, makeKvClerk, makeKvServer } from '../kvsrv/index.ts';
-import { diskPersister, makeRaft, perfectRsm } from '../raft/index.ts';
+import { diskPersister, makeRaft } from '../raft/index.ts';
+import { perfectRsm } from '../raft/testing/perfect-rsm.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { type Env, World } from '../sim/index.ts';
 import { InvalidConfig, type ShardConfig, shardOf } from './config.ts';

@@ -3,84 +3,72 @@
  * The simulator: kernel, randomness, nodes, network, disks and faults. It is independent of any
  * protocol.
  */
-import type { SimChange as OwnChange } from './index.ts';
-
-// A deprecated name keeps working. The mark makes editors and the reference list it last.
-export * from './index.ts';
+export { World } from './world.ts';
+export type { RunLimits, Selectors, WorldOptions } from './world-options.ts';
+export type { Host, PromiseCount } from './kernel/host.ts';
+export { LeakError, type Failure, type Problem, type Subject } from './kernel/failure.ts';
+export { NotImplemented } from './kernel/not-implemented.ts';
+export { hashString } from './kernel/digest.ts';
+export type { Monitor } from './kernel/kernel.ts';
+export type { Owner } from './kernel/event.ts';
+export type { Env, Interval, Peer, Program, TypedPeer } from './machine/env.ts';
+export { firstRequestNumber } from './machine/request-numbers.ts';
+export type {
+  CallHandler,
+  CallOptions,
+  MessageHandler,
+  ReplyToken,
+  SendOptions,
+} from './network/endpoint.ts';
+export type { CallRecorder, CallTime } from './node/code-point.ts';
+export type {
+  Component,
+  DefineInvariant,
+  LabInvariant,
+  NodeState,
+  Step,
+  StepCheck,
+} from './machine/lab-invariant.ts';
+export type { Invariant, ShownState, StateChange } from './machine/state-board.ts';
+export type { Timer } from './node/timer.ts';
+export type { Channel, Received } from './node/channel.ts';
+export type { Machine, NodeOptions } from './machine/machine.ts';
+export type { BlockedMutex } from './node/blocked-mutex.ts';
+export type { Condition, Mutex } from './node/mutex.ts';
+export type { WaitGroup } from './node/wait-group.ts';
+export type { Disk } from './disk/disk.ts';
+export { DiskError, type DiskErrorCode } from './disk/disk-error.ts';
+export { clockProfiles, type ClockProfile } from './clocks/clock-profile.ts';
+export { diskProfiles, type DiskProfile } from './disk/disk-profile.ts';
 export {
-  /** @deprecated Internal to Faultlab. Use `World`. */
-  Kernel,
-  /** @deprecated Internal to Faultlab. Use `World`. */
-  EventQueue,
-  /** @deprecated Internal to Faultlab. Use `World`. */
-  guarded,
-  /** @deprecated Internal to Faultlab. Use `env.random`. */
-  Streams,
-  /** @deprecated Internal to Faultlab. */
-  CrashSignal,
-  /** @deprecated Use `hashString`. */
-  fnv1a,
-  /** @deprecated Use `hashString`. */
-  Digest,
-  /** @deprecated Use `profiles`. */
-  profileByName,
-  /** @deprecated Use `diskProfiles`. */
-  diskProfileByName,
-  /** @deprecated Use `clockProfiles`. */
-  clockProfileByName,
-  /** @deprecated Use `hardwareProfiles`. */
-  hardwareByName,
-  /** @deprecated Use the scenario's `autoFaults`. */
-  checkBudget,
-  /** @deprecated Use the scenario's `autoFaults`. */
-  withinBudget,
-  /** @deprecated Internal to Faultlab. */
-  asciiBytes,
-  /** @deprecated Internal to Faultlab. */
-  damagesDisks,
-  /** @deprecated Internal to Faultlab. */
-  describeThrown,
-  /** @deprecated Internal to Faultlab. */
-  isA,
-  /** @deprecated Internal to Faultlab. */
-  isGuardProxy,
-  /** @deprecated Internal to Faultlab. */
-  kindOfError,
-  /** @deprecated Internal to Faultlab. */
-  leaveAllGuards,
-  /** @deprecated Internal to Faultlab. */
-  linksOf,
-  /** @deprecated Internal to Faultlab. */
-  nodesOf,
-  /** @deprecated Internal to Faultlab. */
-  operatingSystems,
-  /** @deprecated Internal to Faultlab. */
-  placeOf,
-  /** @deprecated Internal to Faultlab. */
-  withBytesAt,
-  /** @deprecated Internal to Faultlab. */
-  withKind,
-  /** @deprecated Internal to Faultlab. */
-  worldKeyOf,
-  /** @deprecated Internal to Faultlab. */
-  partsOfPlan,
-  /** @deprecated Internal to Faultlab. */
-  YIELD_EVERY,
-} from './index.ts';
-
-/** @deprecated Internal to Faultlab. The simulator now passes such names on as strings. */
-export type LibraryPart =
-  | 'flow control'
-  | 'group commit'
-  | 'limit of vote requests'
-  | 'retransmission of streams'
-  | 'renewal of leases'
-  | 'transaction coordinator';
-
-/** @deprecated Internal to Faultlab. The simulator now passes such names on as strings. */
-export type SimChange =
-  | OwnChange
-  | 'Go saves are separate'
-  | 'vote requests are limited'
-  | 'Raft survives bursts'
-  | 'systems survive bursts';
+  hardwareProfiles,
+  type HardwareProfile,
+  type HardwareSettings,
+} from './hardware/hardware-profile.ts';
+export { bulk, type BulkReply } from './network/bulk.ts';
+export { LaterReply } from './network/later-reply.ts';
+export type { Counters } from './network/counters.ts';
+export type { SentMessage } from './network/wiretap.ts';
+export { profiles, type NetworkProfile, type NetworkSettings } from './network/profile.ts';
+export type { MessageOverride, OverrideFate } from './network/override.ts';
+export type { FaultBudget } from './faults/budget.ts';
+export type { Window } from './faults/draw/patterns.ts';
+export type { Cast, RecipeName } from './faults/draw/recipes.ts';
+export type { DiskRecipe } from './faults/draw/disk-recipes.ts';
+export type { Kinds, SwarmOptions } from './faults/draw/swarm.ts';
+export type { AimedFaults, AimedKind } from './faults/draw/aimed.ts';
+export { crashPointsOf, type CrashPointChoice } from './faults/list-crash-points.ts';
+export type { FaultAction, FaultNow } from './faults/kinds.ts';
+export type { Messages, NodeTarget } from './faults/target.ts';
+export { PlanError } from './plan/plan-error.ts';
+export type { Ties, WorldPlan } from './world-plan.ts';
+export type { Random } from './random/random.ts';
+export type { Bucket, HistogramData } from './metrics/histogram.ts';
+export type { Fold, SeriesData } from './metrics/series.ts';
+export type { Meter, MeterSource } from './metrics/meter.ts';
+export type { CounterRow, MeasureRow, MetricKey, MetricsData } from './metrics/metrics.ts';
+export { RunMetrics, type FaultTime } from './metrics/run-metrics.ts';
+export { Trace } from './trace/trace.ts';
+export type { EventKindName, NoteKind, TraceRecord, TraceSink } from './trace/record.ts';
+export type { TraceColumns } from './trace/columns.ts';
+export type { TraceLevel } from './trace/level.ts';

@@ -1,9 +1,7 @@
 import type { Host } from './kernel/host.ts';
 import type { Monitor } from './kernel/kernel.ts';
-import type { ReplaceParts } from './machine/incarnation-env.ts';
 import type { RunMetrics } from './metrics/run-metrics.ts';
 import type { CallRecorder } from './node/code-point.ts';
-import type { Predates } from './plan/changes.ts';
 import type { TraceSink } from './trace/record.ts';
 import type { WorldPlan } from './world-plan.ts';
 
@@ -13,10 +11,6 @@ export interface WorldOptions {
   readonly host: Host;
   /** The faults and profiles of the run. Default: no faults. */
   readonly plan?: Partial<WorldPlan>;
-  /** Selects the behaviour of an earlier release for a stored plan. Default: today's behaviour. */
-  readonly predates?: Predates | undefined;
-  /** Gives a server the earlier parts that a stored plan needs. Default: it keeps its own. */
-  readonly replaceParts?: ReplaceParts | undefined;
   /** Receives the trace records. Default: no trace. Tracing does not change the digest. */
   readonly trace?: TraceSink | undefined;
   /** Collects metrics for the run. Default: no metrics. Metrics do not change the digest. */

@@ -36,12 +36,6 @@ export interface WorldPlan {
    * Default: false.
    */
   readonly endsOnTime?: boolean | undefined;
-  /**
-   * If true, the cost of a save does not depend on its size. Long content enters the digest only
-   * when it is read, and the labs' persister does not encode it. Every new plan of a scenario sets
-   * this. Default: false, so that older plans keep their digests.
-   */
-  readonly fastSaves?: boolean | undefined;
 }
 
 /** Returns a plan with no faults and the default profiles. */

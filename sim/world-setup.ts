@@ -30,8 +30,7 @@ export function createNetwork(
   network.isStrict = options.isStrict ?? false;
   if (options.recordFates === true) network.fates = [];
   if (plan.flushOnHeal === true) network.inTransit = new InTransit(kernel);
-  if (options.predates?.('clogs keep their order') !== true)
-    network.releaseGapUs = plan.ties === 'random' ? 1 : 0;
+  network.releaseGapUs = plan.ties === 'random' ? 1 : 0;
   return network;
 }
 

@@ -4,7 +4,6 @@ import { parseExperiment, type Settings } from '../framework/harness/experiment/
 import { makePlan, type PlanOverrides } from '../framework/harness/run/make-plan.ts';
 import { registry, runExperiment } from '../scenarios/testing/run-experiment.ts';
 import type { Env, NodeTarget } from '../sim/index.ts';
-import { runScenario } from '../tools/testing/index.ts';
 import { type StorageConfig, StorageNode } from './aurora/storage.ts';
 import { servedSince, systemNames } from './testing/experiments.ts';
 import { FENCED } from './zookeeper/lock-workload.ts';
@@ -252,14 +251,12 @@ test('the load follows distant rounds of faults, unless the user decides', () =>
 
 test('a spike of latency does not slow down the Paxos calls after it', async () => {
   const settings = { loss: '10%', latency: '2s@2s..20s', time: '40s', rate: 2 };
-  const { plan, history } = await runExperiment('paxos', settings, 5);
-  const stored = await runScenario(registry.scenario('paxos'), { ...plan, faultlab: '0.12.0' });
+  const { history } = await runExperiment('paxos', settings, 5);
   // The last delayed reply arrives one round trip of 4 s after the spike.
   const longestMs = (lines: typeof history): number =>
     Math.max(...lines.map((line) => line.completedUs! - Math.max(line.invokedUs, 24e6))) / 1000;
 
   expect(longestMs(history)).toBeLessThan(4000);
-  expect(longestMs(stored.history)).toBeGreaterThan(10_000);
 });
 
 test('rival Paxos proposers succeed although a round outlasts their longest delay', async () => {

@@ -3,31 +3,18 @@
  *   use in your own systems. Each system's contract is a separate module, such as
  *   `faultlab/systems/paxos`.
  */
-export { busy, processor } from './parts/busy.ts';
-export { Connection, Connections, type Receiver } from './parts/connection.ts';
+export { busy } from './parts/busy.ts';
 export {
-  anyMember,
   type Choose,
   firstMember,
   GroupClient,
-  lastMember,
   type Reply,
   type Request,
   type Texts,
 } from './parts/group-client.ts';
-export { IdealHash } from './parts/ideal-hash.ts';
+export type { IdealHash } from './parts/ideal-hash.ts';
 export { JsonMachine } from './parts/json-machine.ts';
-export {
-  GroupCaller,
-  /** @deprecated Use `GroupCaller`. */
-  GroupCaller as GroupAsker,
-  type RetryOptions,
-  /** @deprecated Use `RetryOptions`. */
-  type RetryOptions as Insistence,
-  retryUntilReply,
-  /** @deprecated Use `retryUntilReply`. */
-  retryUntilReply as insist,
-} from './parts/retry.ts';
+export { GroupCaller, type RetryOptions, retryUntilReply } from './parts/retry.ts';
 export {
   LeaderLease,
   type LeaseHost,
@@ -36,10 +23,10 @@ export {
 } from './parts/leader-lease.ts';
 export { isOver, Lease } from './parts/lease.ts';
 export { type LockMode, LockTable } from './parts/locks.ts';
-export { type InEpoch, Member, type Participant, participate } from './parts/member.ts';
-export { type Group, nodeOf, serveMembership, type View } from './parts/membership.ts';
+export { type InEpoch, Member, type Participant } from './parts/member.ts';
+export type { Group, View } from './parts/membership.ts';
 export { GroupWatch } from './parts/roles.ts';
-export { serveMachine, ServiceClient, type ServiceReplica } from './parts/service.ts';
+export { serveMachine, type ServiceReplica } from './parts/service.ts';
 export {
   ignoringMalformed,
   isBoolean,
@@ -51,7 +38,7 @@ export {
   type Shape,
   signed,
 } from './parts/shapes.ts';
-export { type Sign, Signatures, type Signed } from './parts/signatures.ts';
+export type { Sign, Signatures, Signed } from './parts/signatures.ts';
 export { type Numbered, Stream, StreamReceiver } from './parts/stream.ts';
 export { type Age, isOlder, type Step } from './parts/transaction.ts';
 export { WriteAheadLog } from './parts/write-ahead-log.ts';

@@ -406,11 +406,9 @@ async function writeWorkerScripts({ core, packs, common }) {
   const ofCore = filesOf(core);
   /** @type {Record<string, { chunks: string[], start: string }>} */
   const scripts = { [core]: { chunks: ofCore, start: LOADER } };
-  const { editedParts } = await importBuilt('framework/harness/run/node-part-sources.ts');
-  const edited = JSON.stringify(editedParts());
   for (const { name, exportName } of packs) {
     const own = filesOf(name).filter((file) => !ofCore.includes(file));
-    const start = `load('./${core}.js').serve(load('./${name}.js').${exportName}, ${edited});\n`;
+    const start = `load('./${core}.js').serve(load('./${name}.js').${exportName});\n`;
     scripts[name] = { chunks: own, start };
   }
   write('scripts.json', JSON.stringify(scripts));

@@ -15,9 +15,9 @@ root
 root.command('ruin');
 root.command('hidden', { hidden: true });
 root.command('shell').addArgument(new Argument('<shell>').choices(['bash', 'zsh']));
-const specimens = root.command('specimens');
-specimens.command('show').argument('<id>');
-specimens.command('matrix').argument('[id...]').option('--scenario <name>');
+const bugs = root.command('bugs');
+bugs.command('show').argument('<id>');
+bugs.command('matrix').argument('[id...]').option('--scenario <name>');
 
 const after = (line: string): string[] => candidates(root, line.split(' '));
 
@@ -35,9 +35,9 @@ describe('completing a command line', () => {
     ['run --json lock/ch', ['lock/chaos', FILES]],
     ['run -', ['--seed', '--bug', '--disk', '--impl', '--json', '-j', '--trace', '--help']],
     ['shell z', ['zsh']],
-    ['specimens show LK1', expect.arrayContaining(['LK1'])],
-    ['specimens matrix R13 LK1', expect.arrayContaining(['LK1'])],
-    ['specimens matrix --scenario raft/hu', ['raft/hunt-5']],
+    ['bugs show LK1', expect.arrayContaining(['LK1'])],
+    ['bugs matrix R13 LK1', expect.arrayContaining(['LK1'])],
+    ['bugs matrix --scenario raft/hu', ['raft/hunt-5']],
     ['run kv/chaos --bug LK1', expect.arrayContaining(['LK1'])],
     ['hid', []],
     ['unknown x', []],
@@ -46,6 +46,6 @@ describe('completing a command line', () => {
   });
 
   test('an empty line offers every command except hidden ones', () => {
-    expect(after('')).toEqual(['run', 'ruin', 'shell', 'specimens', 'help']);
+    expect(after('')).toEqual(['run', 'ruin', 'shell', 'bugs', 'help']);
   });
 });

@@ -20,7 +20,6 @@ const bugIds = (): string[] => packs.flatMap((pack) => bugsOf(pack).map(({ id })
 /** The completions for the values of options that have no fixed list of choices. */
 const VALUES: Readonly<Record<string, () => readonly string[]>> = {
   '--bug': bugIds,
-  '--specimen': bugIds,
   '--scenario': scenarios,
   '--profile': () => [...profiles.keys()],
   '--disk': () => [...diskProfiles.keys()],

@@ -4,16 +4,13 @@ import { numberOfLab } from '../options/lab-names.ts';
 import { collect, withPacks } from '../options/target-options.ts';
 import { JOBS } from './shared.ts';
 
-/** Adds `bugs`, and a hidden copy under its earlier name, `specimens`. */
 export function addBugs(root: Command): void {
-  for (const name of ['bugs', 'specimens']) {
-    const bugs = root
-      .command(name, { hidden: name !== 'bugs' })
-      .description('list and explain the known bugs that --bug enables');
-    addList(bugs);
-    addShow(bugs);
-    addMatrix(bugs);
-  }
+  const bugs = root
+    .command('bugs')
+    .description('list and explain the known bugs that --bug enables');
+  addList(bugs);
+  addShow(bugs);
+  addMatrix(bugs);
 }
 
 function addList(bugs: Command): void {

@@ -40,7 +40,7 @@ describe('unknown names and options', () => {
     ['sweep kv/reliable-put kv/chos', /unknown scenario "kv\/chos". Similar names: kv\/chaos/],
     ['help swep', /unknown command "swep"; run "faultlab help"/],
     ['replay kv/chos', /Similar names: kv\/chaos/],
-    ['specimens show KV99', /unknown bug "KV99". Similar names: KV9/],
+    ['bugs show KV99', /unknown bug "KV99". Similar names: KV9/],
     ['run', /missing required argument 'scenario'/],
     ['run kv/chaos --sedd 3', /unknown option '--sedd'[^]*Did you mean --seed 3\?/],
     ['sweeep kv/chaos', /unknown command 'sweeep'[^]*Did you mean sweep\?/],

@@ -586,14 +586,6 @@ describe('seed options', () => {
 });
 
 describe('bugs', () => {
-  test('--specimen and specimens still work as aliases', async () => {
-    const [current] = jsonLines(await faultlab('run lock/chaos --seed 5 --bug LK1 --json'));
-    const [old] = jsonLines(await faultlab('run lock/chaos --seed 5 --specimen LK1 --json'));
-
-    expect(current).toMatchObject({ verdict: 'violation', digest: old?.['digest'] });
-    expect(await faultlab('specimens list')).toEqual(await faultlab('bugs'));
-  });
-
   test('list filters by system', async () => {
     const rows = jsonLines(await faultlab('bugs list raft --json'));
 
@@ -603,16 +595,16 @@ describe('bugs', () => {
   const ids = packs.flatMap((pack) => bugsOf(pack).map(({ id }) => id));
 
   test('list', async () => {
-    const text = await faultlab('specimens list');
-    const rows = jsonLines(await faultlab('specimens list --json'));
+    const text = await faultlab('bugs list');
+    const rows = jsonLines(await faultlab('bugs list --json'));
 
     for (const id of ids) expect(text.out).toMatch(new RegExp(`^  ${id} `, 'm'));
     expect(rows.map((row) => row['specimen'])).toEqual(ids);
   });
 
   test('show prints the guarantee, the explanation and how to trigger the bug', async () => {
-    const { code, out } = await faultlab('specimens show kv7');
-    const [row] = jsonLines(await faultlab('specimens show KV7 --json'));
+    const { code, out } = await faultlab('bugs show kv7');
+    const [row] = jsonLines(await faultlab('bugs show KV7 --json'));
 
     expect(code).toBe(0);
     expect(out).toMatch(/^KV7 {2}/);

@@ -10,7 +10,7 @@ let folder = '';
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-matrix-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const matrix = (line: string): Promise<Outcome> => run(`specimens matrix ${line}`, { cwd: folder });
+const matrix = (line: string): Promise<Outcome> => run(`bugs matrix ${line}`, { cwd: folder });
 
 function read({ out }: Outcome): { rows: MatrixRow[]; summary: MatrixSummary } {
   const lines = out.trim().split('\n');

@@ -83,9 +83,9 @@ test.each([
     /The bug: It is wrong[^]*--bug OWN1[^]*view \.faultlab\/own\/quiet\/1/,
   ],
   ['view own/quiet --no-open --no-source', 0, /page\.html/],
-  ['specimens list', 0, /^ +OWN1 +It is wrong/m],
-  ['specimens show OWN1', 0, /guarantee: it is right[^]* --bug OWN1 --pack own\.ts\n/],
-  ['specimens matrix --most 2 --ranges 1', 0, /1 of 1 bugs caught/],
+  ['bugs list', 0, /^ +OWN1 +It is wrong/m],
+  ['bugs show OWN1', 0, /guarantee: it is right[^]* --bug OWN1 --pack own\.ts\n/],
+  ['bugs matrix --most 2 --ranges 1', 0, /1 of 1 bugs caught/],
   ['grade mine.ts --count 2', 1, /^ own\/quiet +FAIL 2\/2 seeds: 1, 2$/m],
   ['figure own/1', 0, /^all +worst deviation +\+0\.0 %, within 10\.0 %$/m],
 ])('%s', async (line, exit, text) => {

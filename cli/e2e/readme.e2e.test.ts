@@ -50,9 +50,7 @@ test('every command and option in the README and the docs exists', async () => {
   const text = [...docs, ...labs, 'README.md', 'CONTRIBUTING.md']
     .map((name) => readFileSync(path.join(root, name), 'utf8'))
     .join('\n');
-  const lines = [
-    ...text.matchAll(/npx faultlab ((?:(?:bugs|specimens|report) )?[a-z]+)([^`#\n]*)/g),
-  ];
+  const lines = [...text.matchAll(/npx faultlab ((?:(?:bugs|report) )?[a-z]+)([^`#\n]*)/g)];
   expect(lines.length).toBeGreaterThan(80);
   const helps = new Map<string, ReturnType<typeof run>>();
   for (const [line, name = '', rest = ''] of lines) {

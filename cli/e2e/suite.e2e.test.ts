@@ -186,7 +186,7 @@ describe('suite', () => {
   });
 
   test('runs with a known bug, and marks the JSON summary as interrupted on Ctrl-C', async () => {
-    const { child, done } = start('suite --specimen KV1 --count 10 --json', { cwd: folder });
+    const { child, done } = start('suite --bug KV1 --count 10 --json', { cwd: folder });
     child.stdout?.once('data', () => child.kill('SIGINT'));
     const lines = jsonLines(await done);
 

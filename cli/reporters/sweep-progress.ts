@@ -70,7 +70,7 @@ export class SweepProgress {
   /** Returns the summary of the results so far. */
   summary(isInterrupted: boolean): SweepSummary {
     const { options } = this.header;
-    const at = options.findIndex((word) => word === '--bug' || word === '--specimen');
+    const at = options.indexOf('--bug');
     const bug = at === -1 ? {} : { bug: options[at + 1]?.toUpperCase() };
     return { ...this.tally.summary(isInterrupted), ...bug };
   }

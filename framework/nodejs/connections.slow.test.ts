@@ -100,24 +100,16 @@ test.each<[string, string, string, FaultAction[], string[]]>([
   expect([result.verdict, lines]).toEqual(['pass', expected]);
 });
 
-test.each([
-  ['0.14.0', []],
-  ['0.15.0', ['connected']],
-])(
-  "a plan of %s, in which a crash follows the loss of the server's SYN",
-  async (version, expected) => {
-    const loss = { kind: 'cut', from: node, types: ['tcp.syn'], atMs: 0, untilMs: 300 } as const;
-    const faults = [{ id: 'l', ...loss }, crash];
+test("a crash follows the loss of the server's SYN", async () => {
+  const loss = { kind: 'cut', from: node, types: ['tcp.syn'], atMs: 0, untilMs: 300 } as const;
+  const faults = [{ id: 'l', ...loss }, crash];
 
-    expect((await simulate(['idle', 'open'], { faults }, { version })).lines).toEqual(expected);
-  },
-);
+  expect((await simulate(['idle', 'open'], { faults })).lines).toEqual(['connected']);
+});
 
-test.each([
-  ['0.14.0', ['100 false', '100 false', '100 false', '100 false']],
-  ['0.15.0', ['100 false', '101 false', '100 true', '101 true']],
-])('process IDs and unsynced files after an exit, in a plan of %s', async (version, expected) => {
-  const options = { version, restartMs: 15_000 };
+test('process IDs and unsynced files after an exit', async () => {
+  const expected = ['100 false', '101 false', '100 true', '101 true'];
+  const options = { restartMs: 15_000 };
 
   expect((await simulate(['file', 'file'], { disk: 'lossy' }, options)).lines).toEqual(expected);
 });

@@ -272,13 +272,12 @@ describe('files', () => {
   };
 
   test.each([
-    ['nothing', undefined, 'old=abc'],
-    ['.', undefined, 'new=aXc'],
-    ['new', undefined, 'new=aXc'],
-    ['nothing', '0.13.0', 'new=aXc'],
-  ])('after terminate, the next process syncs %s (plan of %s)', async (path, version, kept) => {
+    ['nothing', 'old=abc'],
+    ['.', 'new=aXc'],
+    ['new', 'new=aXc'],
+  ])('after terminate, the next process syncs %s', async (path, kept) => {
     const world = { disk: 'lossy', faults: [stop, crash(100, 200)] };
-    const { lines } = await simulate([`inherit ${path}`], world, version ? { version } : {});
+    const { lines } = await simulate([`inherit ${path}`], world);
     expect(lines).toEqual(['new=aXc', kept]);
   });
 
@@ -315,12 +314,11 @@ describe('files', () => {
   });
 
   test.each([
-    ['folder', undefined, 'x/a,x/b'],
-    ['folder synced', undefined, 'y/a,y/b'],
-    ['folder synced', '0.13.0', 'x/a,x/b'],
-  ])('a renamed directory needs an fsync of its parent: %s, %s', async (part, version, kept) => {
+    ['folder', 'x/a,x/b'],
+    ['folder synced', 'y/a,y/b'],
+  ])('a renamed directory needs an fsync of its parent: %s', async (part, kept) => {
     const world = { disk: 'lossy', faults: [crash(100, 200)] };
-    expect((await simulate([part], world, version ? { version } : {})).lines).toEqual([kept]);
+    expect((await simulate([part], world)).lines).toEqual([kept]);
   });
 
   test.each(['torn', 'writeback'])('the rename of a directory is atomic with %s', async (disk) => {

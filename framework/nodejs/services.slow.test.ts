@@ -92,7 +92,7 @@ describe('reset', () => {
   });
 });
 
-test('concurrent file operations finish in any order, except in a plan of 0.4.0', async () => {
+test('concurrent file operations finish in any order', async () => {
   const orders = async (options: { version?: string }): Promise<Set<string>> => {
     const seen = new Set<string>();
     for (const seed of SEEDS)
@@ -100,16 +100,12 @@ test('concurrent file operations finish in any order, except in a plan of 0.4.0'
     return seen;
   };
   expect((await orders({})).size).toBeGreaterThan(2);
-  expect([...(await orders({ version: '0.4.0' }))]).toEqual(['abc']);
 });
 
-test('SQL statements and Redis commands are named, except in a plan of 0.4.0', async () => {
-  const named = async (options: { version?: string }): Promise<string[]> => {
-    const { labels } = await simulate(['listen', 'queries'], {}, options);
-    return [...labels].filter((label) => /^(SQL|REDIS) /.test(label));
-  };
-  expect(await named({})).toEqual(['REDIS GET', 'SQL UPDATE account', 'SQL SELECT item']);
-  expect(await named({ version: '0.4.0' })).toEqual([]);
+test('SQL statements and Redis commands are named', async () => {
+  const { labels } = await simulate(['listen', 'queries'], {});
+  const named = [...labels].filter((label) => /^(SQL|REDIS) /.test(label));
+  expect(named).toEqual(['REDIS GET', 'SQL UPDATE account', 'SQL SELECT item']);
 });
 
 test.each([

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { HistoryError } from '../history/history-error.ts';
+import { casRegisterModel } from '../models/cas-register.ts';
 import { models } from '../models/index.ts';
-import { parseHistory, parseJepsenLog } from './parse-history.ts';
+import { parseHistory } from './parse-history.ts';
 import { parsePorcupineKv } from './porcupine-kv.ts';
 
 const jepsen = (...events: readonly string[]): string =>
@@ -40,7 +41,7 @@ describe("Jepsen's etcd log", () => {
       '1 :ok     :read  -1',
     );
     expect(
-      parseJepsenLog(text).map(({ call, return: end, input, output }) => [
+      parseHistory(text, 'jepsen', casRegisterModel).map(({ call, return: end, input, output }) => [
         call,
         end,
         input,
@@ -65,7 +66,7 @@ describe("Jepsen's etcd log", () => {
       '1 :fail :read :timed-out',
       '2 :fail :write 2',
     );
-    expect(parseJepsenLog(text)).toEqual([
+    expect(parseHistory(text, 'jepsen', casRegisterModel)).toEqual([
       { clientId: 0, input: { op: 'write', value: 1 }, call: 1, metadata: { line: 1 } },
       { clientId: 1, input: { op: 'read' }, call: 2, output: {}, return: 6, metadata: { line: 2 } },
       { clientId: 3, input: { op: 'cas', from: 1, to: 2 }, call: 4, metadata: { line: 4 } },
@@ -84,7 +85,7 @@ describe("Jepsen's etcd log", () => {
     [jepsen('1 :ok :write 1'), 'line 2: process 1 completes write, but it has no call in progress'],
   ])('%j is rejected', (line, message) => {
     const text = `${jepsen('9 :invoke :read nil')}\n${line}`;
-    expect(messageOf(() => parseJepsenLog(text))).toContain(message);
+    expect(messageOf(() => parseHistory(text, 'jepsen', casRegisterModel))).toContain(message);
   });
 });
 

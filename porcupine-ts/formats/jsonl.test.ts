@@ -4,7 +4,9 @@ import type { AnyModel } from '../model/model.ts';
 import { appendModel } from '../models/append.ts';
 import { models } from '../models/index.ts';
 import { versionedKvModel } from '../models/versioned-kv.ts';
-import { parseAnnotatedJsonl, parseJsonl } from './jsonl.ts';
+import { parseAnnotatedJsonl } from './jsonl.ts';
+
+const parseJsonl = (text: string, model: AnyModel) => parseAnnotatedJsonl(text, model).history;
 
 const model = models['versioned-kv']!;
 

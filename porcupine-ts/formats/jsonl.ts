@@ -36,24 +36,19 @@ const NOT_FAILURES = Object.fromEntries(
     .map((name) => [name, true]),
 );
 
+/** Reads a line in a looser form. `read` parses the line after its fields have been changed. */
+export type LineAdapter = (line: JsonLine, read: () => ReadOperation) => ReadOperation;
+
 /**
  * Parses a history with one JSON object per line. Each line may be a history line (see
  * {@link readHistoryLine}) or a flat key/value line (see {@link FlatLines}). The first line
  * may be the header `{"kind": "history", "format": 1}`.
  *
- * Blank lines are skipped. Annotations and failed operations are validated and then omitted.
+ * Blank lines are skipped. Annotations and failed operations are returned separately.
  *
  * @param model - validates the operations
  * @throws HistoryError with the number of the first invalid line
  */
-export function parseJsonl(text: string, model: AnyModel): Operation<unknown, unknown>[] {
-  return [...parseAnnotatedJsonl(text, model).history];
-}
-
-/** Reads a line in a looser form. `read` parses the line after its fields have been changed. */
-export type LineAdapter = (line: JsonLine, read: () => ReadOperation) => ReadOperation;
-
-/** Like {@link parseJsonl}, but also returns the annotations and the failed operations. */
 export function parseAnnotatedJsonl(
   text: Lines,
   model: AnyModel,

@@ -1,10 +1,5 @@
 import { HistoryError } from '../history/history-error.ts';
 import type { AnyModel, Model } from '../model/model.ts';
-import {
-  type CasRegisterInput,
-  casRegisterModel,
-  type CasRegisterOutput,
-} from '../models/cas-register.ts';
 import type { Operation } from '../history/operation.ts';
 import type { AnnotatedHistory } from './annotated-history.ts';
 import { readJepsenEvents } from './jepsen-events.ts';
@@ -59,14 +54,6 @@ export function parseAnnotatedHistory<S, I, O>(
   model: Model<S, I, O>,
 ): AnnotatedHistory<I, O> {
   return parse(text, format, model) as AnnotatedHistory<I, O>;
-}
-
-/**
- * Parses a Jepsen history of reads, writes and compare-and-sets, such as the log of its etcd test.
- * @throws HistoryError with the line number
- */
-export function parseJepsenLog(text: string): Operation<CasRegisterInput, CasRegisterOutput>[] {
-  return parseHistory(text, 'jepsen', casRegisterModel);
 }
 
 function parse(

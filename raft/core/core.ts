@@ -12,7 +12,7 @@ import {
 import type { Rules } from './rules.ts';
 import { answerInstallSnapshot, compact, snapshotAnswered } from './snapshots.ts';
 import { type Durable, State } from './state.ts';
-import { type FlowControl, Step } from './step.ts';
+import { Step } from './step.ts';
 
 /**
  * Raft (Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", extended
@@ -22,26 +22,18 @@ import { type FlowControl, Step } from './step.ts';
 export class Core {
   readonly state: State;
   private readonly rules: Rules;
-  private readonly flow: FlowControl;
 
   /**
    * @param me this server's index among `size` servers
    * @param durable the persistent state recovered from disk
    */
-  constructor(
-    rules: Rules,
-    me: number,
-    size: number,
-    durable: Durable,
-    flow: FlowControl = flowControl,
-  ) {
+  constructor(rules: Rules, me: number, size: number, durable: Durable) {
     this.rules = rules;
-    this.flow = flow;
     this.state = new State(me, size, durable);
   }
 
   step(input: Input): Effects {
-    const step = new Step(this.state, this.rules, this.flow);
+    const step = new Step(this.state, this.rules, flowControl);
     dispatch(step, input);
     return step.effects();
   }

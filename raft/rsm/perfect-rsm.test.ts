@@ -5,7 +5,7 @@ import { ListMachine } from '../testing/list-machine.ts';
 import { MemoryPersister } from '../testing/memory-persister.ts';
 import { ScriptedRaft } from '../testing/scripted-raft.ts';
 import type { Rsm, SubmitResult } from './contract.ts';
-import { perfectRsm } from './perfect-rsm.ts';
+import { perfectRsm } from '../testing/perfect-rsm.ts';
 
 interface Server {
   readonly env: Env;

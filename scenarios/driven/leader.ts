@@ -12,7 +12,6 @@ const PAUSED_MS = 100;
 
 /** Resolves with a server's answer to the tester, or with undefined if the server is paused. */
 export function unlessPaused<T>({ t }: Session, answer: Promise<T>): Promise<T | undefined> {
-  if (t.predates('paused servers are skipped')) return answer;
   return t.inTime(PAUSED_MS, answer).then((isInTime) => (isInTime ? answer : undefined));
 }
 

@@ -29,10 +29,6 @@ export const eachRpc: Scenario = defineScenario({
   layers: mapReduceLayers,
   params: z.strictObject({
     tasks: z.int().min(1).max(100).describe('number of tasks in each phase').default(TASKS),
-    crashInReduce: z
-      .boolean()
-      .describe('also crash workers between two keys of a reduce task')
-      .default(true),
   }),
   sizes: ['tasks'],
   checks: [outputsAreWrittenOnce],
@@ -40,7 +36,7 @@ export const eachRpc: Scenario = defineScenario({
   setup(t) {
     /** The function of the application that each worker has called last. */
     const phases = new Map<string, string>();
-    const fatalCalls = new Set(t.params.crashInReduce ? FATAL_CALLS : []);
+    const fatalCalls = new Set(FATAL_CALLS);
     const makeApplication: MakeApplication = (env) => {
       const { id } = env;
       let calls = 0;

@@ -9,7 +9,6 @@ test.each([
   ['a new plan', 'raft/initial-election', {}, {}, 'pass'],
   ['lab 4', 'rsm/basic', {}, {}, 'pass'],
   ['chosen clocks', 'raft/initial-election', { clocks: 'perfect' }, {}, 'violation'],
-  ['a stored plan', 'raft/initial-election', {}, { faultlab: '0.14.0' }, 'violation'],
   ['the test of equal clocks', 'raft/equal-clocks', {}, {}, 'violation'],
 ])('only clock rates separate equal timeouts: %s', async (_, name, chosen, stored, verdict) => {
   const implementation = await loadChanged('examples/raft-async.ts', [

@@ -1,5 +1,4 @@
 import type { Tester } from '../../framework/harness/define/tester.ts';
-import { predates } from '../../framework/harness/define/upgrade.ts';
 import type { ScenarioTester } from '../../framework/harness/run/scenario-tester.ts';
 import { isBuiltFromParts } from '../../framework/harness/user-code/complete-layers.ts';
 import type { MakeRaft } from '../../raft/index.ts';
@@ -21,9 +20,7 @@ export function spreadClocks(
 ): void {
   const { world, plan, checks } = t as ScenarioTester;
   // A known bug keeps its rates, because naming a seed's own clocks must not change its verdict.
-  const mayChoose = !checks.isKnownBug || predates(plan, 'drawn profiles are kept');
-  if (isBuiltFromParts(make) || (mayChoose && plan.hasChosenClocks === true)) return;
-  if (predates(plan, 'servers tick at different rates')) return;
+  if (isBuiltFromParts(make) || (!checks.isKnownBug && plan.hasChosenClocks === true)) return;
   for (const [i, id] of ids.entries())
     world.machine(id).clock.slowDown(world.kernel.now, STEP_PPM * (i % RATES));
 }

@@ -24,7 +24,7 @@ export function plannedPersister(
   storage: 'persister' | 'disk' = 'persister',
 ): Persister {
   // A scenario with a choice of storage but not of persister tests the checksums of the files.
-  const usual = plan.fastSaves === true && !('storage' in plan.params) ? 'journal' : 'files';
+  const usual = 'storage' in plan.params ? 'files' : 'journal';
   const isJournal = (plan.params['persister'] ?? usual) === 'journal' && storage !== 'disk';
   return isJournal ? journalPersister(world, env) : diskPersister(env);
 }

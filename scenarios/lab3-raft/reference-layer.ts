@@ -16,7 +16,7 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/ports.ts',
     'raft/server.ts',
   ],
-  hash: '5fde35787494',
+  hash: '76507eb0e9b2',
 };
 
 /** A service sees Raft's changes of leader, but none of its other steps. */

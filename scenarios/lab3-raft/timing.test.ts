@@ -1,47 +1,42 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../../framework/harness/define/plan.ts';
-import { predates, type ChangeName } from '../../framework/harness/define/upgrade.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { diskPersister, makeRaft, raftOf } from '../../raft/index.ts';
 import { World } from '../../sim/index.ts';
-import { earlierRaft } from '../../systems/parts/earlier-raft.ts';
 import { plannedRaft } from './settings.ts';
 
-test.each([
-  [VERSION, 160],
-  ['0.12.0', 1500],
-])('in a plan of %s, a deadline that moves to 160 ms fires at %d ms', async (faultlab, atMs) => {
-  const run = { params: { electionMs: '150..1500' }, plan: { faultlab } as Plan };
-  const { rules, ports } = plannedRaft(makeRaft, run) as typeof makeRaft;
-  const draws = [1500, 150];
-  const sentMs: number[] = [];
-  const make = raftOf({
-    rules,
-    ports: {
-      ...ports,
-      electionTimeoutMs: () => draws.shift() ?? 1500,
-      call: (env) => void sentMs.push(env.monotonic()),
-    },
-  });
-  const world = new World(1, { host: nodeHost() });
-  world.addNode('s0', async (env) => {
-    const raft = make(env, [env.peer('s0'), env.peer('s1')], 0, diskPersister(env), () => {});
-    await env.sleep(10);
-    // A granted vote restarts the timer.
-    const args = { term: 1, candidateId: 1, lastLogIndex: 0, lastLogTerm: 0 };
-    raft.handlers['RequestVote']!(args as never);
-  });
+test.each([[VERSION, 160]])(
+  'in a plan of %s, a deadline that moves to 160 ms fires at %d ms',
+  async (faultlab, atMs) => {
+    const run = { params: { electionMs: '150..1500' }, plan: { faultlab } as Plan };
+    const { rules, ports } = plannedRaft(makeRaft, run) as typeof makeRaft;
+    const draws = [1500, 150];
+    const sentMs: number[] = [];
+    const make = raftOf({
+      rules,
+      ports: {
+        ...ports,
+        electionTimeoutMs: () => draws.shift() ?? 1500,
+        call: (env) => void sentMs.push(env.monotonic()),
+      },
+    });
+    const world = new World(1, { host: nodeHost() });
+    world.addNode('s0', async (env) => {
+      const raft = make(env, [env.peer('s0'), env.peer('s1')], 0, diskPersister(env), () => {});
+      await env.sleep(10);
+      // A granted vote restarts the timer.
+      const args = { term: 1, candidateId: 1, lastLogIndex: 0, lastLogTerm: 0 };
+      raft.handlers['RequestVote']!(args as never);
+    });
 
-  await world.run({ untilMs: 1600 });
+    await world.run({ untilMs: 1600 });
 
-  expect(sentMs).toEqual([atMs]);
-});
+    expect(sentMs).toEqual([atMs]);
+  },
+);
 
-test.each([
-  [VERSION, true],
-  ['0.13.0', false],
-])(
+test.each([[VERSION, true]])(
   'in a plan of %s, it is %s that a candidate limits its vote requests',
   async (faultlab, isLimited) => {
     const make = plannedRaft(makeRaft, {
@@ -52,8 +47,6 @@ test.each([
     const world = new World(1, {
       host: nodeHost(),
       plan: { profile: 'lab-reliable', faults },
-      predates: (change) => predates({ faultlab }, change as ChangeName),
-      replaceParts: earlierRaft,
     });
     world.addNode('s1', () => {});
     world.addNode(

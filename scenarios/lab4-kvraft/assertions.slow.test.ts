@@ -18,7 +18,6 @@ import {
 } from '../../kvsrv/index.ts';
 import {
   makeRsm,
-  perfectRsm,
   raftOf,
   raftPorts,
   raftRules,
@@ -31,6 +30,7 @@ import {
   type StateMachine,
   type SubmitResult,
 } from '../../raft/index.ts';
+import { perfectRsm } from '../../raft/testing/perfect-rsm.ts';
 import type { Env } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';

@@ -1,13 +1,7 @@
 /** Applies a run's settings to the reference clerks of labs 4 and 5. */
 import type { Tester } from '../../framework/harness/define/tester.ts';
-import { keepsEarlier } from '../../framework/harness/run/earlier-parts.ts';
-import type {
-  LeaderSearch,
-  MakeReplicatedKvClerk,
-  ReplicatedClerkRules,
-} from '../../kvsrv/index.ts';
+import type { LeaderSearch, ReplicatedClerkRules } from '../../kvsrv/index.ts';
 import { CALL_TIMEOUT_MS, callWithin } from '../../kvsrv/replicated/clerk.ts';
-import { leaderSearch } from '../../kvsrv/replicated/leader-search.ts';
 import type { PortTimes, Rebuildable } from '../../raft/factory.ts';
 import type { groupClerk, GroupClerkPorts } from '../../shardkv/index.ts';
 import { PlanError } from '../../sim/index.ts';
@@ -16,7 +10,6 @@ import {
   usesReferenceTimeouts,
   type TimingParams,
 } from '../lab3-raft/timing.ts';
-import { searchWithoutReturns } from './earlier.ts';
 import { isBuiltFromParts } from '../../framework/harness/user-code/complete-layers.ts';
 
 type Run = Pick<Tester<unknown, unknown>, 'world' | 'params'>;
@@ -46,12 +39,11 @@ export function noteClerk(t: Run, make: object): void {
 }
 
 /**
- * Builds a clerk's factory again with the timeout and the search that a plan asks for. A factory
+ * Builds a clerk's factory again with the timeout that a plan asks for. A factory
  * that is not made of the reference's parts is returned as it is.
- * @param earlier the search of the plans that predate today's
  * @throws PlanError if the plan sets the timeout of a clerk that chooses its own
  */
-export function plannedClerk<Make extends object>(t: Run, make: Make, earlier: LeaderSearch): Make {
+export function plannedClerk<Make extends object>(t: Run, make: Make): Make {
   const { clerkTimeoutMs } = t.params as TimingParams;
   if (clerkTimeoutMs !== undefined && !hasReferenceTimeout(make)) {
     throw new PlanError(
@@ -60,17 +52,9 @@ export function plannedClerk<Make extends object>(t: Run, make: Make, earlier: L
     );
   }
   if (!hasParts(make)) return make;
-  const origin = make.search === leaderSearch ? 'reference' : 'user';
   return make.build(
     make.rules,
     clerkTimeoutMs === undefined ? make.ports : { ...make.ports, call: callWithin(clerkTimeoutMs) },
-    keepsEarlier(t, 'clerks return to a live leader', 'leader search', origin)
-      ? earlier
-      : make.search,
+    make.search,
   ) as Make;
-}
-
-/** Applies {@link plannedClerk} to a clerk of lab 4. */
-export function plannedKvClerk(t: Run, make: MakeReplicatedKvClerk): MakeReplicatedKvClerk {
-  return plannedClerk(t, make, searchWithoutReturns('asked'));
 }

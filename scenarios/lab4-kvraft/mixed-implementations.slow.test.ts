@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { openMaybe, versionedKvModel } from '../../porcupine-ts/index.ts';
-import { perfectRsm } from '../../raft/index.ts';
+import { perfectRsm } from '../../raft/testing/perfect-rsm.ts';
 import { drawSwarm } from '../../sim/index.ts';
 import { linearizable } from '../../framework/harness/judge/linearizable.ts';
 import { phaseFields, throughPhases } from '../../framework/harness/define/phases.ts';

@@ -3,7 +3,6 @@ import { keysOf, readBack } from '../../framework/harness/workload/keyed.ts';
 import type { ShardCluster } from './cluster.ts';
 import type { Changes } from './random-ctrler.ts';
 import { isCtrler } from './chaos-plan.ts';
-import { predates } from '../../framework/harness/define/upgrade.ts';
 
 /** Interval between two checks of whether the cluster has converged, in ms. */
 const POLL_MS = 50;
@@ -27,7 +26,6 @@ export async function waitForConvergence(
   await t.clientsDone();
   progress.lacks = 'controllers are not done';
   const isStarting = (): boolean =>
-    !predates(t.plan, 'final checks wait for work in progress') &&
     t.plan.clients.filter(isCtrler).some(({ id }) => changes.isStarting(t.world.machine(id)));
   while (!changes.isQuiet || isStarting()) await t.sleep(POLL_MS);
   progress.lacks = 'a change is half-done';

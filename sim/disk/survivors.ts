@@ -4,15 +4,11 @@ import type { DiskProfile } from './disk-profile.ts';
 import { withLostBlocks } from './lost-blocks.ts';
 import type { Operation } from './operation.ts';
 
-/**
- * Returns, in order, the unsynced operations, or the parts of them, that survive a power cut.
- * @param keepsOffsets false for a stored plan in which `reordered` can move appended bytes
- */
+/** Returns, in order, the unsynced operations, or the parts of them, that survive a power cut. */
 export function survivorsOf(
   profile: DiskProfile,
   ops: readonly Operation[],
   random: Random,
-  keepsOffsets: boolean,
 ): readonly Operation[] {
   switch (profile.unsynced) {
     case 'durable':
@@ -22,11 +18,11 @@ export function survivorsOf(
     case 'torn':
       return torn(ops, profile.blockBytes, random);
     case 'reordered':
-      return keepsOffsets ? unmoved(ops, reordered(ops, random)) : reordered(ops, random);
+      return unmoved(ops, reordered(ops, random));
     case 'writeback': {
       // The journal decides on names and lengths. The data blocks reach the disk independently.
       const unsynced = random.pick(['durable', 'durable', 'torn', 'reordered'] as const);
-      const journaled = survivorsOf({ ...profile, unsynced }, ops, random, true);
+      const journaled = survivorsOf({ ...profile, unsynced }, ops, random);
       return random.chance(1, 4)
         ? journaled
         : withLostBlocks(journaled, profile.blockBytes, random);

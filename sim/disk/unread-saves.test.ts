@@ -5,12 +5,8 @@ import type { Disk } from './disk.ts';
 
 type Step = (disk: Disk) => unknown;
 
-async function digestOf(
-  content: string,
-  steps: readonly Step[],
-  fastSaves = true,
-): Promise<string> {
-  const world = new World(1, { host: nodeHost(), plan: { fastSaves } });
+async function digestOf(content: string, steps: readonly Step[]): Promise<string> {
+  const world = new World(1, { host: nodeHost() });
   world.addNode('s0', ({ disk }) => {
     disk.save('state', content);
     for (const step of steps) step(disk);
@@ -38,7 +34,6 @@ test('only the length of long content counts if it is replaced unread', async ()
   expect(await digestOf(A, steps)).not.toBe(await digestOf(`${A}a`, steps));
 });
 
-test('short content, and all content of an older plan, enters the digest at once', async () => {
+test('short content enters the digest at once', async () => {
   expect(await digestOf('a', [])).not.toBe(await digestOf('b', []));
-  expect(await digestOf(A, [], false)).not.toBe(await digestOf(B, [], false));
 });

@@ -47,13 +47,9 @@ export function failDisks(
     // If the error has already ended the process, the disk must not see a second crash.
     site.holdDown(name, site.machine(name).life === undefined);
   };
-  const owners = nodesOf(node).flatMap((name) =>
-    site.predates('disk errors restart all users')
-      ? site.machine(name)
-      : [site.machine(name), site.disk(name)],
-  );
+  const owners = nodesOf(node).flatMap((name) => [site.machine(name), site.disk(name)]);
   const fault: ErrorHandling = { afterDiskError: restartMs === undefined ? undefined : holdDown };
-  const releases = owners.map((owner) => handleErrors(site, owner, fault));
+  const releases = owners.map((owner) => handleErrors(owner, fault));
   return () => {
     lift();
     for (const release of releases) release();
@@ -68,11 +64,7 @@ type ErrorHandling = Pick<DiskStore, 'afterDiskError'>;
 const activeFaults = new WeakMap<ErrorHandling, readonly ErrorHandling[]>();
 
 /** Lets the latest active fault that has a `restartMs` handle the errors of a machine or disk. */
-function handleErrors(site: FaultSite, owner: ErrorHandling, fault: ErrorHandling): Lift {
-  if (site.predates('disk faults end independently')) {
-    owner.afterDiskError = fault.afterDiskError ?? owner.afterDiskError;
-    return () => {};
-  }
+function handleErrors(owner: ErrorHandling, fault: ErrorHandling): Lift {
   const setActive = (faults: readonly ErrorHandling[]): void => {
     activeFaults.set(owner, faults);
     // The last handler outlasts its fault, because a node may learn of a failed fsync later.

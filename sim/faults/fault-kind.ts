@@ -3,7 +3,6 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { LinkRule } from '../network/link-rules.ts';
 import type { Network } from '../network/network.ts';
 import type { Machine } from '../machine/machine.ts';
-import type { Predates, SimChange } from '../plan/changes.ts';
 import type { Streams } from '../random/streams.ts';
 import type { Buggify } from './buggify-points.ts';
 
@@ -31,7 +30,6 @@ export interface FaultSite {
   readonly network: Network;
   readonly streams: Streams;
   readonly buggify: Buggify;
-  readonly predates: Predates<SimChange>;
   machine(id: string): Machine;
   /** Activates a rule for the links that the fault may affect, and returns its removal. */
   addRule(rule: LinkRule): Lift;

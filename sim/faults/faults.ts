@@ -92,7 +92,6 @@ export class Faults {
       network: world.network,
       streams: world.streams,
       buggify: world.buggify,
-      predates: world.predates,
       machine: (id) => world.machine(id),
       addRule: (rule) => world.network.addRule(rule),
       targets: () => world.targets(),

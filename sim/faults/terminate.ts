@@ -1,5 +1,5 @@
 import { isTime, MAX_MS, msToUs } from '../kernel/time.ts';
-import { fileBuffers, operatingSystems } from '../machine/operating-system.ts';
+import { operatingSystems } from '../machine/operating-system.ts';
 import {
   formatValue,
   type FaultBase,
@@ -46,12 +46,7 @@ function terminateNode(site: FaultSite, id: string, graceMs: number): Lift {
   const stop = (): void => {
     if (isHeld) return;
     isHeld = true;
-    const disk = site.disk(id);
-    if (!disk.isExact && life?.alive === true) {
-      if (system !== undefined) fileBuffers.get(life)?.handOver();
-      disk.syncAll();
-    }
-    site.holdDown(id, disk.isExact);
+    site.holdDown(id, true);
   };
   if (system === undefined) stop();
   else {

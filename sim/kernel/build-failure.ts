@@ -1,5 +1,5 @@
 import type { Owner } from './event.ts';
-import { InvariantViolation, kindOfError, LeakError, type Failure } from './failure.ts';
+import { InvariantViolation, LeakError, type Failure } from './failure.ts';
 import { notImplementedSubject } from './not-implemented.ts';
 import { describeThrown, isA, stackFromCause } from './thrown.ts';
 
@@ -11,13 +11,11 @@ export function buildFailure(
   owner: Owner | undefined,
   when: { readonly now: number; readonly event: number },
 ): Failure {
-  const stableText = kindOfError(reason);
-  const signature = stableText === undefined ? undefined : messageOf(rule, reason, stableText);
   return {
     kind,
     rule,
     message: messageOf(rule, reason),
-    problemKind: isA(reason, InvariantViolation) ? reason.kind : signature,
+    problemKind: isA(reason, InvariantViolation) ? reason.kind : undefined,
     ...(isA(reason, InvariantViolation) && reason.subject && { subject: reason.subject }),
     ...(isA(reason, LeakError) && reason.global && { subject: { global: reason.global } }),
     ...notImplementedSubject(reason),
@@ -29,13 +27,9 @@ export function buildFailure(
   };
 }
 
-/**
- * Builds a failure message from a thrown value, prefixed with the error name if it is specific.
- * @param text the text to use instead of the error's own message
- */
-function messageOf(rule: string, thrown: unknown, text?: string): string {
-  const { name, message: ownMessage } = describeThrown(thrown);
-  const message = text ?? ownMessage;
+/** Builds a failure message from a thrown value, prefixed with the error name if it is specific. */
+function messageOf(rule: string, thrown: unknown): string {
+  const { name, message } = describeThrown(thrown);
   const isFromUserCode = rule === 'uncaught error' || rule === 'stray rejection';
   if (isFromUserCode && !isA(thrown, Error)) return `${message} (not an Error: it has no line)`;
   if (rule !== 'uncaught error' || name === 'Error' || name === '') return message;

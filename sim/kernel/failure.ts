@@ -75,22 +75,6 @@ export function invariant(condition: boolean, rule: string, problem: () => Probl
   if (!condition) throw new InvariantViolation(rule, problem());
 }
 
-const errorKinds = new WeakMap<object, string>();
-
-/**
- * Sets the string that identifies an error in failure signatures, in place of its message. Like the
- * `kind` of a {@link Problem}, it lets the message change without invalidating saved regressions.
- */
-export function withKind<E extends Error>(error: E, kind: string): E {
-  errorKinds.set(error, kind);
-  return error;
-}
-
-/** Returns the kind that {@link withKind} set on a thrown value, or undefined if it has none. */
-export function kindOfError(thrown: unknown): string | undefined {
-  return errorKinds.get(thrown as object);
-}
-
 /** Thrown when node code uses something outside the simulation, such as the host's clock. */
 export class LeakError extends Error {
   /** The host's global that the code used, if that was the leak. */

@@ -59,9 +59,9 @@ export class Network {
   private readonly decider = new FateDecider(this);
   /**
    * The time between the held messages that a `clog` fault releases when it ends. It is positive if
-   * simultaneous events run in random order, and undefined if a stored plan keeps no such order.
+   * simultaneous events run in random order.
    */
-  releaseGapUs: number | undefined = undefined;
+  releaseGapUs = 0;
   private lastReleaseUs = 0;
   /** The messages that a clog is holding. */
   readonly held: Set<Flight> = new Set();
@@ -303,8 +303,6 @@ export class Network {
   /** Lets a held message arrive after all those that were released before it. */
   private release(flight: Flight): void {
     this.held.delete(flight);
-    if (this.releaseGapUs === undefined)
-      return this.scheduleArrival(flight, this.kernel.now + 1, this.arrive);
     this.lastReleaseUs = Math.max(this.kernel.now + 1, this.lastReleaseUs + this.releaseGapUs);
     flight.link.drainedUs = this.lastReleaseUs;
     this.scheduleArrival(flight, this.lastReleaseUs, this.leaveLink);

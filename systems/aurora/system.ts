@@ -13,7 +13,6 @@ import {
 import { boundedDrift, maxRenewalMs } from '../parts/lease.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
-import { plannedConfig } from './earlier.ts';
 import { quorumFigure, quorums } from './figure.ts';
 import { replicaLag, replicaLagHint } from './replica-lag.ts';
 import { table1, writeOnly } from './table-1.ts';
@@ -97,13 +96,13 @@ export const aurora: Pack = defineSystem({
     },
     storage: {
       nodes: ({ groups }) => volumeOf(groups).groups.flat(),
-      start(env, { layers, params, report, observer, t }) {
+      start(env, { layers, params, report, observer }) {
         const isNew = !observer.started.has(env.id);
         const volume = volumeOf(params.groups);
         const peers = peersOf(env.id, volume);
         const config = { ...volume, peers, isNew, checkpointBytes: 100_000, report };
         answerPings(env);
-        layers.makeStorageNode(env, plannedConfig(t, config));
+        layers.makeStorageNode(env, config);
         observer.started.add(env.id);
       },
       options: (id) => ({ labels: { zone: zoneOf(id) } }),

@@ -1,6 +1,5 @@
 /** The workload: users register and change names, and also submit invalid operations. */
 import { z } from 'zod';
-import { predates } from '../../framework/harness/define/upgrade.ts';
 import {
   type ClientLoad,
   drawClients,
@@ -130,13 +129,12 @@ export const nameWorkload: Workload<ClientLoad, User> = {
   repeat: (intent) => ({ ...intent, name: 'same.id', zone: 'same zone' }),
   addClient(t, client, connect) {
     const intents = t.intentsOf(client, intentSchema);
-    const recordsAll = predates(t.plan, 'Blockstack records only attempted changes');
     t.addClient(client.id, async (env) => {
       const user = connect(env);
       for (const [i, intent] of remainingIntents(intents)) {
         await sleepUntil(env, intent.atMs);
         const { op, name = `${env.id}.id`, zone = `zone ${env.id}.${i}` } = intent;
-        if (CHANGES.has(op) && !user.canChange(name) && !recordsAll) {
+        if (CHANGES.has(op) && !user.canChange(name)) {
           t.count('skipped changes');
           continue;
         }

@@ -25,7 +25,6 @@ import { chainLayers, craqLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 import { failureDuringJoin, route, routeHint } from './route.ts';
-import { plannedRules } from './earlier.ts';
 
 /** Servers retransmit an update after this many ms. */
 const RETRANSMIT_MS = 100;
@@ -75,10 +74,8 @@ export const chainReplication: Pack = defineSystem({
     },
     server: {
       nodes: ({ servers }) => fleet('s', servers),
-      start: (env, { observer, layers, report, t }) =>
-        observer.join(env, (member) =>
-          layers.makeChainServer(member, { report }, plannedRules(t, layers.rules)),
-        ),
+      start: (env, { observer, layers, report }) =>
+        observer.join(env, (member) => layers.makeChainServer(member, { report }, layers.rules)),
       crashes: 'one-at-a-time',
       crashPoints,
       isSynchronous: true,

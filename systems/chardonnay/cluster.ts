@@ -14,7 +14,6 @@ import type { Env } from '../../sim/index.ts';
 import { serveWithCheckQuorum } from '../parts/service.ts';
 import { partOf } from '../parts/transaction.ts';
 import type { ChardonnayEvent, Layout } from './contract.ts';
-import { withoutLateEpochs } from './earlier.ts';
 import type { ChardonnayLayers } from './layers.ts';
 import type { ChardonnayObserver } from './observer.ts';
 import { TransactionStore } from './services.ts';
@@ -27,14 +26,12 @@ export interface ClusterParams {
   readonly diskMs: number;
   readonly leaseEpochs: number;
   readonly giveUpMs: number;
-  readonly usesLateEpochs?: boolean;
 }
 
 export type Params = SystemParams<
   ClusterParams & {
     readonly readsSnapshots: boolean;
     readonly hasObserver: boolean;
-    readonly usesLateEpochs: boolean;
     readonly snapshotPauseMs: number;
   },
   ClientLoad
@@ -65,7 +62,6 @@ export function layoutOf(params: ClusterParams): Layout {
     diskMs,
     repeatMs: REPEAT_MS,
     giveUpMs,
-    usesLateEpochs: params.usesLateEpochs,
   };
 }
 
@@ -83,8 +79,7 @@ export function startReplica(env: Env, { layers, observer, report }: Context): v
   const { layout } = observer;
   const replicas = Object.values(layout.ranges).find((nodes) => nodes.includes(env.id))!;
   const config = { ...layout, replicas, initialValue: FIRST_BALANCE, report };
-  const rules = layout.usesLateEpochs === false ? withoutLateEpochs(layers.rules) : layers.rules;
-  observer.replicas.set(env.id, layers.makeRangeServer(env, config, rules));
+  observer.replicas.set(env.id, layers.makeRangeServer(env, config, layers.rules));
 }
 
 /**

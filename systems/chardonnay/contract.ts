@@ -23,8 +23,6 @@ export interface Layout {
   readonly rangeOf: (key: string) => string;
   /** The length of a leader lease, in epochs. */
   readonly leaseEpochs: number;
-  /** False if the reference ignores an epoch that arrives after `repeatMs`. Default: true. */
-  readonly usesLateEpochs?: boolean | undefined;
   /** The time to read a key that is not cached, in ms. */
   readonly diskMs: number;
   /** The time after which a request without a reply should be sent again, in ms. */

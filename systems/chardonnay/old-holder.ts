@@ -6,7 +6,6 @@ import {
   type Tester,
   transfer,
 } from '../../framework/harness/index.ts';
-import { predates } from '../../framework/harness/define/upgrade.ts';
 import { nodeOfHolder } from '../parts/leader-lease.ts';
 import { type ClusterParams, connect, REPEAT_MS, replicasOf } from './cluster.ts';
 import type { ChardonnayLayers } from './layers.ts';
@@ -66,12 +65,9 @@ class Script {
     const others = this.replicas.filter((node) => node !== old);
     t.inject({ id: 'mute', kind: 'cut', from: old, to: others });
     // To win again, the old holder needs the successor's entries, which it gets only if it replies.
-    const staysMute = predates(t.plan, 'Raft survives bursts');
-    if (!staysMute) {
-      const leads = (node: string): boolean => observer.replicas.get(node)!.isRaftLeader();
-      await this.waitUntil(() => !leads(old) && others.some(leads));
-      t.heal('mute');
-    }
+    const leads = (node: string): boolean => observer.replicas.get(node)!.isRaftLeader();
+    await this.waitUntil(() => !leads(old) && others.some(leads));
+    t.heal('mute');
     await this.waitUntil(() => observer.leaderOf('r0') !== old && mayPartition());
     const next = observer.leaderOf('r0') ?? others[0]!;
     const voter = others.find((node) => node !== next)!;
@@ -80,7 +76,6 @@ class Script {
     // next election.
     t.inject({ id: 'ahead', kind: 'clock', node: old, driftPpm: 500_000 });
     t.inject({ id: 'behind', kind: 'clock', node: voter, driftPpm: -500_000 });
-    if (staysMute) t.heal('mute');
     await this.waitUntil(() => observer.replicas.get(old)!.isRaftLeader());
     return { next, voter };
   }

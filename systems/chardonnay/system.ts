@@ -24,7 +24,6 @@ import {
   startSnapshotReader,
   startStore,
 } from './cluster.ts';
-import { warnOfEditedRule } from './earlier.ts';
 import { type ChardonnayEvent, clientCrashPoints, rangeCrashPoints } from './contract.ts';
 import { hotKey, runTwice } from './figure.ts';
 import { generalTransactions } from './general.ts';
@@ -76,7 +75,6 @@ export const chardonnay: Pack = defineSystem({
       ),
     hasObserver: z.boolean().default(true).describe('add a node that keeps reading snapshots'),
     snapshotPauseMs: settableMs(1, 3, 'pause between two snapshots of the node `observer`'),
-    usesLateEpochs: z.boolean().default(true).describe('renew a lease with an epoch that is late'),
   },
   defaults: { operations: 15, thinkMs: 60, warmUpMs: 500 },
   sizes: ['ranges', 'replicas'],
@@ -108,10 +106,7 @@ export const chardonnay: Pack = defineSystem({
     store: { nodes: (params) => layoutOf(params).stores, start: startStore, isSynchronous: true },
     range: {
       nodes: replicasOf,
-      start(env, context) {
-        warnOfEditedRule(context.t, context.layers.rules);
-        startReplica(env, context);
-      },
+      start: startReplica,
       crashPoints: rangeCrashPoints,
       isSynchronous: true,
     },

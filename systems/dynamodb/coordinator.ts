@@ -3,7 +3,6 @@
  * crash, any coordinator can finish its transactions from their records in the ledger.
  */
 import { type Env, LaterReply } from '../../sim/index.ts';
-import { runPredates } from '../parts/run-predates.ts';
 import { GroupCaller } from '../parts/retry.ts';
 import { type CoordinatorConfig, STALLED_MS, type Table } from './contract.ts';
 import type {
@@ -98,8 +97,7 @@ export class Coordinator {
   private resume(entry: Entry, done: (result: TransactionResult) => void = () => {}): void {
     const callers = this.waiting.get(entry.id) ?? [];
     if (callers.push(done) > 1) return;
-    if (!runPredates(this.env, 'systems survive bursts', 'transaction coordinator'))
-      this.waiting.set(entry.id, callers);
+    this.waiting.set(entry.id, callers);
     const onResult = (result: TransactionResult): void => {
       this.waiting.delete(entry.id);
       for (const caller of callers) caller(result);

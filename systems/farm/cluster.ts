@@ -13,7 +13,7 @@ import { sumOf } from '../parts/transaction.ts';
 import { coordinatorServices } from './coordinator-services.ts';
 import { Application } from './client.ts';
 import type { FarmEvent, MakeFarmCoordinator } from './contract.ts';
-import { ClosedManager, LeavingServer, SessionlessApplication } from './earlier.ts';
+import { ClosedManager, LeavingServer, SessionlessApplication } from './without-rejoining.ts';
 import type { Machine } from './machine.ts';
 import type { RevealedMemory } from './machines-panel.ts';
 import { canTakeOver, isFounder, type Layout, Manager } from './manager.ts';

@@ -26,7 +26,7 @@ export interface Layout {
   readonly repeatMs: number;
   /** The time after which an application without a reply moves to another machine. */
   readonly giveUpMs: number;
-  /** False to build the cluster from the classes of `earlier.ts`. */
+  /** False to build the cluster from the classes of `without-rejoining.ts`. */
   readonly rejoins: boolean;
   /** True if a machine keeps its regions and logs across a crash (§2.1). */
   readonly isNonVolatile: boolean;

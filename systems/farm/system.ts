@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { warnIfEdited } from '../../framework/harness/run/earlier-parts.ts';
 import {
   bankWorkload,
   countOutcomes,
@@ -81,7 +80,6 @@ export const farm: Pack = defineSystem({
       t.refuse(`backups: ${backups} needs at least ${backups + 1} machines, got ${machines}`);
     if (t.params.memory === 'non-volatile' && !t.params.rejoins)
       t.refuse('memory: non-volatile needs rejoins=true, because a restarted machine must return');
-    if (!t.params.rejoins) warnIfEdited(t, 'FaRM machines rejoin', 'handling of removed machines');
     return new FarmObserver(t.world, layoutOf(t.params));
   },
   invariants: [allOrNothing],

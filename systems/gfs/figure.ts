@@ -8,7 +8,6 @@ import {
 } from '../../framework/harness/index.ts';
 import type { GfsClient } from './client.ts';
 import type { GfsSettings } from './contract.ts';
-import { plannedSettings } from './earlier.ts';
 import { type GfsLayers, gfsLayers } from './reference.ts';
 
 /** Blocks of 250 kB and chunks of 64 MB. Nothing fails, so the timeouts are long. */
@@ -116,10 +115,7 @@ function benchmark(
     params,
     plan: () => ({ profile: 'steady', network: { latencyUs: [LATENCY_US, LATENCY_US] } }),
     setup(t) {
-      t.addNode(
-        'master',
-        (env) => void t.layers(env).makeGfsMaster(env, plannedSettings(t, SETTINGS)),
-      );
+      t.addNode('master', (env) => void t.layers(env).makeGfsMaster(env, SETTINGS));
       const config = { ...SETTINGS, report: () => {} };
       t.addNodes(fleet('s', 16), (env) => void t.layers(env).makeGfsChunkserver(env, config), {
         hardware,

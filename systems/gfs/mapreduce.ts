@@ -19,7 +19,6 @@ import {
 } from '../../mapreduce/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { GfsClient } from './client.ts';
-import { plannedSettings } from './earlier.ts';
 import { gfsLayers, settingsOf } from './reference.ts';
 
 const SETTINGS = settingsOf({ leaseMs: 400 });
@@ -72,10 +71,7 @@ export const mapReduceOnGfs: Scenario = defineScenario({
   setup(t) {
     const connect = (env: Env): Files => filesOn(t.layers(env).makeGfsClient(env, SETTINGS));
     const output: string[] = [];
-    t.addNode(
-      'master',
-      (env) => void t.layers(env).makeGfsMaster(env, plannedSettings(t, SETTINGS)),
-    );
+    t.addNode('master', (env) => void t.layers(env).makeGfsMaster(env, SETTINGS));
     t.addNodes(
       CHUNKSERVERS,
       (env) => void t.layers(env).makeGfsChunkserver(env, { ...SETTINGS, report: () => {} }),

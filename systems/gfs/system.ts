@@ -13,7 +13,6 @@ import {
 } from '../../framework/harness/index.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
-import { plannedSettings } from './earlier.ts';
 import { contentChecks, families, REQUESTS_CHECK, rivalWrites } from './families.ts';
 import { figure3, measurements } from './figure.ts';
 import { oneWriter } from './hdfs/lesson.ts';
@@ -70,8 +69,8 @@ export const gfs: Pack = defineSystem({
   roles: {
     master: {
       nodes: () => ['master'],
-      start(env, { layers, params, observer, t }) {
-        const settings = plannedSettings(t, settingsOf(params));
+      start(env, { layers, params, observer }) {
+        const settings = settingsOf(params);
         observer.masters.push(layers.makeGfsMaster(env, settings));
       },
       crashPoints: ['master:before-log', 'master:after-version'],

@@ -80,14 +80,12 @@ export async function reconfigure(
 /**
  * Runs the failure detector. It periodically writes a test key, and starts a reconfiguration
  * whenever no such write has succeeded for `silenceMs`.
- * @param triesAll false for the plans of 0.17.0, in which an outage may repeat one set of servers
  */
 export async function monitor(
   env: Env,
   group: GroveGroup,
   servers: readonly string[],
   silenceMs: number,
-  triesAll: boolean,
 ): Promise<void> {
   const client = new GroupClient(env, group);
   let writtenAt = -Infinity;
@@ -104,7 +102,7 @@ export async function monitor(
     if (env.monotonic() - writtenAt >= silenceMs) {
       // Rotate the candidates, so that a slow server is not chosen again every time.
       const first = (next ?? round) % servers.length;
-      if (triesAll) next = first + 1;
+      next = first + 1;
       await reconfigure(env, group, [...servers.slice(first), ...servers.slice(0, first)]);
       writtenAt = env.monotonic();
     }

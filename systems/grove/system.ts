@@ -9,7 +9,6 @@ import {
   settableMs,
   textsAreLinearizable,
 } from '../../framework/harness/index.ts';
-import { predates } from '../../framework/harness/define/upgrade.ts';
 import { maxRenewalMs } from '../parts/lease.ts';
 import { clockProfile, type NodeOptions } from '../../sim/index.ts';
 import { trustsClockBound } from '../parts/clock-bound.ts';
@@ -101,9 +100,8 @@ export const grove: Pack = defineSystem({
     },
     monitor: {
       nodes: () => ['watch'],
-      start(env, { params, t }) {
-        const triesAll = !predates(t.plan, 'faults declare their effects');
-        return monitor(env, groupOf(params), serversOf(params), params.silenceMs, triesAll);
+      start(env, { params }) {
+        return monitor(env, groupOf(params), serversOf(params), params.silenceMs);
       },
       crashPoints: reconfigurationPoints,
     },

@@ -1,6 +1,5 @@
 import type { StateMachine } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { runPredates } from './run-predates.ts';
 import { JsonMachine } from './json-machine.ts';
 import { isOver, type Lease } from './lease.ts';
 import { serveMachine, serveWithCheckQuorum, type ServiceClient } from './service.ts';
@@ -311,8 +310,7 @@ export function serveMembership(
   canTakeOver?: CanTakeOver,
 ): Membership {
   const membership = firstMembership(first, () => env.monotonic());
-  membership.countsRenewals =
-    masters.length > 1 || runPredates(env, 'systems survive bursts', 'renewal of leases');
+  membership.countsRenewals = masters.length > 1;
   const serve = checksQuorum ? serveWithCheckQuorum : serveMachine;
   const replica = serve(env, masters, machineOf(membership));
   const watch = (): void => {

@@ -66,15 +66,3 @@ test('random loss delays an item of a busy stream by only a few timeouts', async
   expect(doneMs).toBeLessThan(Infinity);
   expect(worstDelayMs).toBeLessThan(5 * REPEAT_MS);
 });
-
-test('an acknowledgement makes no env call in a stored plan', async () => {
-  const world = new World(1, { host: nodeHost(), predates: () => true });
-  const machine = world.addNode('a', (env) => {
-    const stream = new Stream(env, REPEAT_MS, () => {});
-    stream.send({ sn: 1 });
-    stream.acknowledge(1);
-  });
-  await world.run();
-
-  expect(machine.life!.calls).toBe(0);
-});

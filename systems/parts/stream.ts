@@ -4,7 +4,6 @@
  * prefix of them, and the sender retransmits the rest.
  */
 import type { Env } from '../../sim/index.ts';
-import { runPredates } from './run-predates.ts';
 
 /** An item of a stream. */
 export interface Numbered {
@@ -66,8 +65,6 @@ export class Stream<T extends Numbered> {
     if (sn === first) unacknowledged.shift();
     else if (sn > first) unacknowledged.splice(0, sn - first + 1);
     else return;
-    // Reading the clock would move the crash points of a stored plan, which count env calls.
-    if (runPredates(this.env, 'systems survive bursts', 'retransmission of streams')) return;
     this.advancedAt = this.env.monotonic();
     if (first < this.resending.next)
       this.credit += CREDIT_PER_ITEM * (before - unacknowledged.length);
@@ -99,10 +96,6 @@ export class Stream<T extends Numbered> {
     this.env.setTimer(Math.max(0, this.repeatMs - waitedMs), () => {
       this.isTimerSet = false;
       if (!this.isOpen) return;
-      if (runPredates(this.env, 'systems survive bursts', 'retransmission of streams')) {
-        for (const item of this.unacknowledged) if (item.sn <= last.sn) this.transmit(item);
-        return this.scheduleRetransmission();
-      }
       const isStalled = this.unacknowledged[0] === first;
       if (isStalled) this.resend(first!, last.sn);
       this.credit = Math.floor(this.credit / 2);

@@ -8,10 +8,17 @@ import {
   settableMs,
 } from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
-import type { PaxosPeer } from './contract.ts';
-import { withoutRetransmission } from './earlier.ts';
+import { compareProposalNumbers, type PaxosPeer } from './contract.ts';
+import type { PaxosRules } from './paxos.ts';
 import { PaxosObserver } from './invariants.ts';
 import { paxosLayers } from './reference.ts';
+
+/** Every timeout starts a higher round, and no round trip is measured. */
+const withoutRetransmission: Partial<PaxosRules> = {
+  abandonsRound: () => true,
+  prepareRequest: (n) => ({ n }),
+  promises: (n, { promised }) => compareProposalNumbers(n, promised) > 0,
+};
 
 /** A scenario that measures the requests and rounds needed to agree on a value without faults. */
 export const agreement: Scenario = defineScenario({

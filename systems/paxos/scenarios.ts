@@ -28,7 +28,6 @@ type PaxosParams = SystemParams<
   {
     readonly servers: number;
     readonly waitMs: number;
-    readonly adaptsRetries: boolean;
     readonly stableLeader: boolean;
   },
   ClientLoad

@@ -11,7 +11,6 @@ import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
 import { bugs } from './bugs.ts';
 import { CLIENT_TIMEOUT_MS, connectToStore, servePeer } from './clients.ts';
 import type { PaxosPeer } from './contract.ts';
-import { plannedRules } from './earlier.ts';
 import { agreement, calls, duel } from './figure.ts';
 import {
   noLowerPromise,
@@ -50,12 +49,6 @@ export const paxos: Pack = defineSystem({
         'mean delay before a proposer first retries, in ms; it doubles with each retry, up to ' +
           'six times',
       ),
-    adaptsRetries: z
-      .boolean()
-      .default(true)
-      .describe(
-        'let a proposer keep its number until it is preempted, and wait longer on a slow network',
-      ),
     stableLeader: z
       .boolean()
       .default(false)
@@ -79,13 +72,13 @@ export const paxos: Pack = defineSystem({
   roles: {
     server: {
       nodes: ({ servers }) => fleet('s', servers),
-      start(env, { observer: { servers, peers, multiPeers }, params, layers, report, t }) {
-        const { waitMs, adaptsRetries } = params;
+      start(env, { observer: { servers, peers, multiPeers }, params, layers, report }) {
+        const { waitMs } = params;
         // Only a store has a backlog. Single values, as in the lesson, keep the paper's phase 1.
         const rules = { ...layers.rules, sharesDecision: layers.service === 'store' };
         const createPeer = (onLearned: () => void = () => {}): PaxosPeer => {
-          const config = { servers, waitMs, adaptsRetries, onLearned, report };
-          const peer = layers.makePaxosPeer(env, config, plannedRules(t, rules));
+          const config = { servers, waitMs, adaptsRetries: true, onLearned, report };
+          const peer = layers.makePaxosPeer(env, config, rules);
           peers.set(env.id, peer);
           return peer;
         };

@@ -22,7 +22,6 @@ import { withReplacements } from '../../framework/harness/workload/awkward-input
 import { connectToStore, proposeValue } from './clients.ts';
 import type { PaxosLayers } from './reference.ts';
 import type { PaxosObserver } from './invariants.ts';
-import { predates } from '../../framework/harness/define/upgrade.ts';
 import { sum } from '../../framework/harness/sum.ts';
 
 /**
@@ -128,7 +127,7 @@ export async function readAtEveryServer(
     sum(fleet('s', servers), (id) => Math.max(0, chosen - (executed.get(id) ?? 0)));
   const done = t.clientsDone();
   let ms = periodMs;
-  let before = predates(t.plan, 'final checks wait for work in progress') ? 0 : Infinity;
+  let before = Infinity;
   for (; 0 < backlog() && backlog() < before; ms += periodMs) {
     before = backlog();
     if (await t.inTime(periodMs, done)) return t.expectInTime(CATCH_UP_CHECK, true);

@@ -6,7 +6,6 @@
 import { type Apply, type MakeRaft, type Persister, persisterStorage } from '../../raft/index.ts';
 import type { Storage } from '../../raft/storage/storage.ts';
 import { type Env, pack } from '../../sim/index.ts';
-import { runPredates } from '../parts/run-predates.ts';
 import { type Entry, serviceSnapshotOf, type Snapshot } from './configuration.ts';
 import { MultiRaft } from './multi-raft.ts';
 import type { Replica, Service } from './replica.ts';
@@ -129,6 +128,5 @@ function storageOn(env: Env, persister: Persister): Storage {
       return JSON.stringify({ configuration, service: JSON.stringify([commands, data]) });
     },
   };
-  const savesAtOnce = runPredates(env, 'Raft survives bursts', 'group commit');
-  return persisterStorage(adapted, savesAtOnce ? undefined : env);
+  return persisterStorage(adapted, env);
 }

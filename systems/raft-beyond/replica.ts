@@ -10,7 +10,6 @@ import type { Input } from '../../raft/core/input.ts';
 import type { Request } from '../../raft/core/messages.ts';
 import type { State } from '../../raft/core/state.ts';
 import { raftRules, type RaftRules } from '../../raft/index.ts';
-import { plannedFlow, plannedSystemRules } from '../parts/earlier-raft.ts';
 import { Outbox } from '../../raft/outbox.ts';
 import type { Storage } from '../../raft/storage/storage.ts';
 import { Waiters } from '../parts/waiters.ts';
@@ -64,8 +63,7 @@ export class Replica implements ReplicaContext {
     this.service = service;
     this.initial = { voters: config.groups[group]!, learners: [] };
     const me = config.nodes.indexOf(env.id);
-    const [rules, flow] = [plannedSystemRules(env, this.coreRules()), plannedFlow(env)];
-    this.core = new Core(rules, me, config.nodes.length, storage.recover(), flow);
+    this.core = new Core(this.coreRules(), me, config.nodes.length, storage.recover());
     this.state = this.core.state;
     this.delivered = this.state.lastApplied;
     this.configuration = this.configurationAt(this.state.log.lastIndex);

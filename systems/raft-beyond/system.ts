@@ -86,10 +86,6 @@ export const raftBeyond: Pack = defineSystem({
       .describe(
         'let the administrator add and remove servers, and not only transfer the leadership',
       ),
-    numbersChanges: z
-      .boolean()
-      .default(true)
-      .describe('number the administrative requests, so that a late copy of one has no effect'),
   },
   defaults: { operations: 25, thinkMs: 120 },
   sizes: ['groups'],

@@ -32,7 +32,6 @@ export interface RaftSettings {
   readonly sharesHeartbeats: boolean;
   readonly usesLearners: boolean;
   readonly changesMembers: boolean;
-  readonly numbersChanges: boolean;
 }
 
 export type RaftParams = SystemParams<RaftSettings, ClientLoad>;
@@ -162,7 +161,7 @@ export function makeAdministrator(
   let number = firstRequestNumber(env);
   return async (request) => {
     const id = { client: env.id, number: ++number };
-    const args = t.params.numbersChanges ? { ...request, id } : request;
+    const args = { ...request, id };
     const outcome = await router.call(methodOf(request), args, ADMIN_ATTEMPTS);
     if (outcome.status === 'ok') t.count(COUNTERS[request.op]);
     if (outcome.status === 'rejected') t.count('rejected changes');

@@ -11,11 +11,10 @@ import {
   type Transact,
 } from '../../framework/harness/index.ts';
 import { type Env, firstRequestNumber } from '../../sim/index.ts';
-import { plannedRaftRules } from '../parts/earlier.ts';
 import { partOf, type Step } from '../parts/transaction.ts';
+import { announcingRaftRules } from '../parts/service.ts';
 import { type CommittedTransaction, SpannerClient } from './client.ts';
 import type { SpannerEvent, Universe } from './contract.ts';
-import { plannedRules } from './earlier.ts';
 import type { SpannerObserver } from './observer.ts';
 import type { SpannerLayers } from './reference.ts';
 import { withAllBalances } from '../../framework/harness/workload/transactions.ts';
@@ -63,11 +62,11 @@ type Context = NodeContext<unknown, SpannerLayers, SpannerObserver, SpannerEvent
 
 export function startReplica(
   env: Env,
-  { layers, observer, report, t }: Pick<Context, 'layers' | 'observer' | 'report' | 't'>,
+  { layers, observer, report }: Pick<Context, 'layers' | 'observer' | 'report'>,
 ): void {
-  const raftRules = plannedRaftRules(t);
+  const raftRules = announcingRaftRules;
   const own = { group: groupOfReplica(env.id), initialValue: FIRST_BALANCE, raftRules, report };
-  const rules = plannedRules(t, layers.rules);
+  const rules = layers.rules;
   const replica = layers.makeSpannerReplica(env, { ...observer.universe, ...own }, rules);
   observer.addReplica(env.id, replica);
 }

@@ -150,7 +150,7 @@ export const uncertainty: Scenario = defineScenario({
     const observer = new SpannerObserver(t, universeOf(size));
     const clock = { ...clockProfileByName('perfect'), boundUs: 1000 * t.params.errorMs };
     const start = (env: Env): void =>
-      startReplica(env, { layers: t.layers(env), observer, report: () => {}, t });
+      startReplica(env, { layers: t.layers(env), observer, report: () => {} });
     t.addNodes(replicasOf(size), start, { clock });
     return observer;
   },

@@ -9,13 +9,12 @@ import {
 } from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { processor } from '../parts/busy.ts';
-import { plannedRaftRules } from '../parts/earlier.ts';
+import { announcingRaftRules } from '../parts/service.ts';
 import { isInterrupted, ZooKeeper } from './client.ts';
 import type { ClientConnection, ZooKeeperConfig, ZooKeeperServer } from './contract.ts';
 import { zooKeeperLayers } from './reference.ts';
 import { Replica } from './replica.ts';
 import { Tree } from './tree.ts';
-import { plannedRules } from './earlier.ts';
 
 /**
  * The ensemble's operations per second with only reads and with only writes, by number of servers.
@@ -98,11 +97,11 @@ export function addSaturatedEnsemble(
     (env) => {
       const { makeZooKeeperServer, rules } = t.layers(env);
       const createServer = (config: ZooKeeperConfig): ZooKeeperServer =>
-        withCpuCosts(env, makeZooKeeperServer(env, config, plannedRules(t, rules)), costMs);
+        withCpuCosts(env, makeZooKeeperServer(env, config, rules), costMs);
       const settings = {
         servers: ids,
         sessionMs,
-        raftRules: plannedRaftRules(t),
+        raftRules: announcingRaftRules,
         report: () => {},
       };
       replicas.set(env.id, new Replica(env, { ...settings, tree: new Tree(rules), createServer }));

@@ -8,8 +8,8 @@ import {
   settableMs,
   stringWorkload,
 } from '../../framework/harness/index.ts';
-import { plannedRaftRules } from '../parts/earlier.ts';
 import { raftDelayLimit } from '../parts/service.ts';
+import { announcingRaftRules } from '../parts/service.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
 import { failures, figure8 } from './failures.ts';
@@ -26,7 +26,6 @@ import { Tree } from './tree.ts';
 import { views } from './view.ts';
 import { textClient } from './workloads.ts';
 import { absentServer, absentServerHint } from './absent-server.ts';
-import { plannedRules } from './earlier.ts';
 
 const READS_SYNC = 'a read that must be up to date follows a sync';
 
@@ -72,14 +71,14 @@ export const zookeeper: Pack = defineSystem({
   roles: {
     server: {
       nodes: ({ servers }) => fleet('s', servers),
-      start(env, { params, observer, layers: { makeZooKeeperServer, rules }, report, t }) {
+      start(env, { params, observer, layers: { makeZooKeeperServer, rules }, report }) {
         const replica = new Replica(env, {
           servers: fleet('s', params.servers),
           sessionMs: params.sessionMs,
           dropsIsolated: params.dropsIsolated,
-          raftRules: plannedRaftRules(t),
+          raftRules: announcingRaftRules,
           tree: new Tree(rules),
-          createServer: (config) => makeZooKeeperServer(env, config, plannedRules(t, rules)),
+          createServer: (config) => makeZooKeeperServer(env, config, rules),
           report,
         });
         observer.replicas.set(env.id, replica);

@@ -263,7 +263,7 @@ function declarations(): Files {
   };
   add('/lib/lib.es2023.d.ts');
   for (const module of ['sim', 'raft', 'mapreduce', 'kvsrv', 'shardkv'])
-    add(`/faultlab/${module}/index.d.ts`);
+    add(`/faultlab/${module}/public.d.ts`);
   return files;
 }
 

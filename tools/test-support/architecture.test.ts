@@ -115,8 +115,6 @@ const UPWARD_IMPORTS = new Set([
   // A worker explains a failure where it recorded it, because the recording is too large to send.
   // The import is dynamic, so sweeps never load it.
   'framework/harness/load/target.ts -> framework/explain/code/explain.ts',
-  // A stored plan keeps its Raft, even if a user's code starts the server.
-  'framework/harness/run/scenario-world.ts -> systems/parts/earlier-raft.ts',
 ]);
 
 /** The layers of the harness. A folder imports only from its own layer and the earlier ones. */

@@ -3,10 +3,6 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { knownDigests } from '../../cli/commands/doctor/known-digests.ts';
 import type { Pack } from '../../framework/harness/pack/pack.ts';
-import {
-  REFERENCE_HASHES,
-  unknownPartHashes,
-} from '../../framework/harness/run/node-part-sources.ts';
 import { readLayer } from '../../framework/harness/user-code/node-layer-files.ts';
 import { regressionFiles } from '../../framework/report/store/node-find-regressions.ts';
 import { packs } from '../../scenarios/catalogue.ts';
@@ -29,7 +25,7 @@ interface RecordKind {
 export const RECORDS: Readonly<Record<string, RecordKind>> = {
   transcripts: { about: "the transcripts of Raft's core", refresh: refreshTranscripts },
   release: {
-    about: 'only for a change that everybody gets: the hashes that identify the reference',
+    about: 'only for a change that everybody gets: the hash that identifies the reference Raft',
     isOnRequest: true,
     refresh: refreshHashes,
   },
@@ -49,11 +45,6 @@ export const RECORDS: Readonly<Record<string, RecordKind>> = {
     isOnRequest: true,
     refresh: refreshTestList,
   },
-  sources: {
-    about: 'nothing, because an edit of Raft needs no new hash; kept for existing scripts',
-    isOnRequest: true,
-    refresh: async () => [],
-  },
 };
 
 const isAll = (selected: readonly Pack[]): boolean => selected.length === packs.length;
@@ -69,10 +60,6 @@ async function refreshHashes(selected: readonly Pack[]): Promise<string[]> {
   const { hash } = readLayer(RAFT_LAYER);
   if (includes(selected, 'raft'))
     writeFileSync(file, readFileSync(file, 'utf8').replace(RAFT_LAYER.hash, hash));
-  const added = unknownPartHashes().map((one) => `${one}\n`);
-  const list = 'framework/harness/run/node-part-sources.ts';
-  const known = `\`${REFERENCE_HASHES}`;
-  writeFileSync(list, readFileSync(list, 'utf8').replace(known, known + added.join('')));
   return [];
 }
 

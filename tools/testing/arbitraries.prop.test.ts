@@ -16,8 +16,8 @@ import {
   paramsOf,
   plans,
   runScenario,
-  thinned,
 } from './index.ts';
+import { thinned } from './thinned.ts';
 
 const registry = new Registry(packs);
 const names = registry.scenarios.map(({ name }) => name);

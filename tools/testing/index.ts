@@ -17,24 +17,12 @@ export {
 } from './faultlab-matchers.ts';
 export { readPlan } from './node-kept-plan.ts';
 export { loadImplementation, loadScenario, withInvariants } from './node-loader.ts';
-export {
-  /** @deprecated Import it from `faultlab/nodejs`, which a scenario file may import. */
-  nodeGlobals,
-  /** @deprecated Import it from `faultlab/nodejs`, which a scenario file may import. */
-  nodeProgram,
-  /** @deprecated Import it from `faultlab/nodejs`, which a scenario file may import. */
-  runNodeProgram,
-} from '../../framework/nodejs/index.ts';
+export { nodeProgram } from '../../framework/nodejs/index.ts';
 export { overSeeds, SeedsFailed, type OverSeedsOptions } from './over-seeds.ts';
-export { proveBug, type CaughtBug } from './prove-bug.ts';
 export { paramsOf } from './params-of.ts';
 export { plans, type PlansOptions } from './plans.ts';
 export { runScenario, type RunScenarioOptions, type ScenarioRun } from './run-scenario.ts';
-export {
-  /** @deprecated Use `testProperty`, which aims its faults by itself. */
-  aimedPlans,
-  type AimedPlansOptions,
-} from './aimed-plans.ts';
+export { aimedPlans, type AimedPlansOptions } from './aimed-plans.ts';
 export type { PropertyReport } from './coverage.ts';
 export {
   PropertyFailed,
@@ -44,7 +32,3 @@ export {
 } from './node-regressions.ts';
 export type { CodeUnderTest } from './node-code-under-test.ts';
 export { testProperty, type PropertyOptions } from './node-property.ts';
-export {
-  /** @deprecated Use fast-check's `subarray`, or let `testProperty` shrink the plan. */
-  thinned,
-} from './thinned.ts';

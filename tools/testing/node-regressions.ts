@@ -10,6 +10,7 @@ import {
   type TestSettings,
 } from '../../framework/harness/files/regression-file.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
+import { otherWorldWarning } from '../../framework/harness/define/stored-plan.ts';
 import { checkFixed } from '../../framework/harness/regression/check-fixed.ts';
 import { misfitTexts } from '../../framework/harness/regression/misfits.ts';
 import {
@@ -199,6 +200,8 @@ async function replay(
   const run = await runUnchecked(scenario, plan, code);
   const runOther = (other: Plan): Promise<Run> => runInTest(scenario, other, code);
   const misfits = await misfitTexts(run, runOther);
+  const warning = otherWorldWarning(scenario, plan);
+  if (warning !== undefined) misfits.push(warning);
   if (!isAsExpected(run.result)) {
     const advice = 'If the protocol need not tolerate its faults, delete the file.';
     const notes = misfits.map((text) => `Note that ${text}.\n`).join('');

@@ -46,12 +46,8 @@ describe.skipIf(!hasGo)('a lab in Go', () => {
     );
     const drawn = target.draw('1');
     const plan = { ...drawn, faults: [{ ...drawn.faults[0]!, nth: 1 }] };
-    const reasonIn = async (faultlab: string): Promise<string> => {
-      const from = { plan: { ...plan, faultlab } };
-      return (await target.run({ from, isTraced: false })).result.reason ?? '';
-    };
+    const { result } = await target.run({ from: { plan }, isTraced: false });
 
-    expect(await reasonIn(plan.faultlab)).toMatch('half saved');
-    expect(await reasonIn('0.14.0')).not.toMatch('half saved');
+    expect(result.reason).toMatch('half saved');
   });
 });

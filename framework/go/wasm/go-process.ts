@@ -1,6 +1,5 @@
 import { perRun, runEndOf } from '../../harness/define/per-run.ts';
-import { CrashSignal, runPredates, type Env, type Peer, type Timer } from '../../../sim/index.ts';
-import type { ChangeName } from '../../harness/define/upgrade.ts';
+import { CrashSignal, type Env, type Peer, type Timer } from '../../../sim/index.ts';
 import { FileError, type FileCall } from './file-call.ts';
 import type { LockWatcher } from './raft-fields/memory-reader.ts';
 import type { Bytes, Frame, Instance, InstanceHost } from './node-instance.ts';
@@ -184,8 +183,6 @@ export class GoProcess implements LockWatcher {
     };
     this.readClocks();
     this.program = start(this.host);
-    if (receiver && runPredates(env, 'Go saves are separate' satisfies ChangeName))
-      this.program.mergeSaves();
     // If a Go `init` function has opened a file, it is still waiting for the result. Execute its
     // file calls now, so that `main` can start.
     if (system !== undefined) this.executeFileCalls(system);

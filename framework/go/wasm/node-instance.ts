@@ -90,7 +90,6 @@ const MAILBOX = {
   skipsSteps: 52,
   elapsedNs: 56,
   isTimer: 64,
-  mergesSaves: 68,
 };
 
 /** The size of a frame's header in bytes: four 32-bit integers (op, id, n and the part count). */
@@ -297,11 +296,6 @@ export class Instance {
    */
   allowStalls(ms: number): void {
     this.memory().writeUInt32LE(ms, this.mailbox + MAILBOX.maxStallMs);
-  }
-
-  /** Makes consecutive saves reach the simulator as one, so that no crash can separate them. */
-  mergeSaves(): void {
-    this.memory().writeUInt32LE(1, this.mailbox + MAILBOX.mergesSaves);
   }
 
   /**

@@ -37,10 +37,6 @@ export interface ExperimentSupport<P = unknown> {
    * Default: no limit.
    */
   readonly maxFaultRounds?: number | undefined;
-  /** @deprecated Declare them as `cannotRestart` in {@link Scenario.cluster}. */
-  readonly neverCrash?: readonly string[] | undefined;
-  /** @deprecated Declare the servers in {@link Scenario.cluster}. */
-  servers?(params: P): readonly string[];
   /** Returns the parameters with which the scenario stays busy for `timeMs`. Default: none. */
   paramsFor?(timeMs: number, params: P): JsonObject;
   /** Adapts an entry of the plan's clients to a load of `timeMs`. Default: it stays as it is. */

@@ -1,4 +1,3 @@
-import type { Env } from '../../../sim/index.ts';
 import type { Tester } from './tester.ts';
 
 /** Returns numbered node names: `s0`, `s1`, ... */
@@ -21,18 +20,4 @@ export function runsReference(
   return Object.entries(reference)
     .filter(([name, layer]) => names?.includes(name) ?? typeof layer === 'function')
     .every(([name, layer]) => running.get(name) === layer);
-}
-
-/**
- * Adds synchronous nodes, which must not use promises.
- * @param servers receives the current server object of each node, by node ID
- * @param make creates the server; called when a node starts and after each restart
- */
-export function addFleet<Server>(
-  t: Pick<Tester<unknown, unknown>, 'addNodes'>,
-  ids: readonly string[],
-  servers: Map<string, Server>,
-  make: (env: Env) => Server,
-): void {
-  t.addNodes(ids, (env) => void servers.set(env.id, make(env)), { isSynchronous: true });
 }

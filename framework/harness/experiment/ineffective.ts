@@ -1,6 +1,5 @@
 /** Finds the faults that have left a run as it would have been without them. */
 import type { FaultAction, World } from '../../../sim/index.ts';
-import { predates } from '../define/upgrade.ts';
 import type { ClusterRun } from './topology.ts';
 
 /** Returns the IDs of the faults that have not started, or have changed nothing so far. */
@@ -11,10 +10,9 @@ export function ineffectiveFaults(world: World): Set<string> {
 
 /** Returns those of a run's faults that can excuse a failed check, because they had an effect. */
 export function excusing(
-  { plan, world }: Pick<ClusterRun, 'plan' | 'world'>,
+  { world }: Pick<ClusterRun, 'world'>,
   faults: readonly FaultAction[],
 ): readonly FaultAction[] {
-  if (predates(plan, 'ineffective faults excuse nothing')) return faults;
   const ineffective = ineffectiveFaults(world);
   return faults.filter(({ id }) => !ineffective.has(id));
 }

@@ -61,15 +61,12 @@ export function topologyOf(
   nodes: readonly PlannedNode[],
   world: Pick<World, 'machine'>,
 ): Topology {
-  const { cluster, experiment = {}, selectors, isBuiltIn = false, job } = scenario;
+  const { cluster, selectors, isBuiltIn = false, job } = scenario;
   const { params } = plan;
-  // oxlint-disable-next-line typescript/no-deprecated -- Scenarios of 0.11.0 declare these here.
-  const former = { servers: experiment.servers?.(params), cannotRestart: experiment.neverCrash };
   const entries = new Set(plan.clients.map(({ id }) => id));
   const idsOf = (isMeant: (node: PlannedNode) => boolean): string[] =>
     nodes.filter(isMeant).map(({ id }) => id);
-  const declared =
-    former.servers ?? cluster?.servers(params) ?? (job && idsOf(({ id }) => job.isWorker(id)));
+  const declared = cluster?.servers(params) ?? (job && idsOf(({ id }) => job.isWorker(id)));
   const servers = idsOf(
     ({ id, isClient }) => declared?.includes(id) ?? !(isClient || entries.has(id)),
   );
@@ -95,10 +92,7 @@ export function topologyOf(
     ),
     absentRoles,
     neverCrash: limits?.never ?? [],
-    cannotRestart: [
-      ...(former.cannotRestart ?? cluster?.cannotRestart ?? []),
-      ...(clientsRestart ? [] : clients),
-    ],
+    cannotRestart: [...(cluster?.cannotRestart ?? []), ...(clientsRestart ? [] : clients)],
     fragile: limits?.fragile ?? [],
     sharingDisks: idsOf(({ id }) => byDisk.get(world.machine(id).disk)!.length > 1),
     ownDisksParam: cluster?.ownDisksParam,

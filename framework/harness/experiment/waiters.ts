@@ -143,19 +143,14 @@ export class WaitingJob implements Waiters {
   private latest: Reading = { value: 0, atMs: 0 };
   /** The latest value of `newJobProgress`, and the time at which it was first seen. */
   private latestNew: Reading = { value: 0, atMs: 0 };
-  /** The number of crashes and disk errors so far. Undefined if they do not end the job's wait. */
-  private setbacks: number | undefined;
+  /** The number of crashes and disk errors so far. Each restarts the wait, as it may end a task. */
+  private setbacks = 0;
   /** The time at which the latest of them was noticed, in ms. */
   private setbackMs = 0;
 
-  /**
-   * @param countsSetbacks true if a crash or a disk error restarts the wait, because it may have
-   *   ended a task
-   */
-  constructor(world: World, measures: JobMeasures, countsSetbacks: boolean) {
+  constructor(world: World, measures: JobMeasures) {
     this.world = world;
     this.measures = measures;
-    this.setbacks = countsSetbacks ? 0 : undefined;
   }
 
   reset(keepsWaits: boolean): void {
@@ -173,7 +168,7 @@ export class WaitingJob implements Waiters {
 
   waits(): Map<string, number> {
     const [value, atMs] = [this.measures.jobProgress(), this.world.now()];
-    const setbacks = this.setbacks === undefined ? undefined : setbacksOf(this.world);
+    const setbacks = setbacksOf(this.world);
     if (value !== this.latest.value) this.served.add(JOB);
     if (value !== this.latest.value || setbacks !== this.setbacks) {
       const newValue = this.measures.newJobProgress();

@@ -108,5 +108,7 @@ const sweepFormat: JsonFormat<SweepHeader> = {
 
 /** @throws FileError that names the file, the field and the expected form */
 export function parseSweepHeader(line: string, file: string): SweepHeader {
-  return readAs(sweepFormat, line, file);
+  const read = readAs(sweepFormat, line, file);
+  // Sweeps before 0.3.0 store `--bug` under its first name.
+  return { ...read, options: read.options.map((word) => (word === '--specimen' ? '--bug' : word)) };
 }

@@ -2,10 +2,11 @@ import { checkBudget, PlanError } from '../../../sim/index.ts';
 import { describeTarget } from '../../../sim/faults/target.ts';
 import { withBug } from '../define/implementation.ts';
 import type { Plan } from '../define/plan.ts';
+import { linkedParams } from '../define/stored-plan.ts';
+import { VERSION } from '../define/version.ts';
 import { UnknownNameError, type Registry } from '../pack/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { KnownBug } from '../define/known-bug.ts';
-import { drawLinkedPlan } from '../define/upgrade.ts';
 import { runJob, type JobReport, type Platform } from '../job/job.ts';
 import { makePlan, type CommandOverrides } from '../run/make-plan.ts';
 import {
@@ -183,10 +184,10 @@ function planOf(code: LoadedCode, spec: RunSpec): Plan {
   if (plan !== undefined) return plan;
   try {
     const asked = spec.experiment && overridesOf(spec.experiment);
-    return drawLinkedPlan(code.scenario, spec, (defaults, faultlab) => {
-      const params = { ...defaults, ...asked?.params, ...spec.params };
-      return code.draw(seed, { ...asked, ...world, params, faultlab });
-    });
+    const { scenario } = code;
+    const faultlab = spec.faultlab ?? VERSION;
+    const params = linkedParams(scenario, faultlab, { ...asked?.params, ...spec.params });
+    return { ...code.draw(seed, { ...asked, ...world, params }), faultlab };
   } catch (error) {
     throw new RunSpecError(error instanceof Error ? error.message : String(error));
   }

@@ -1,5 +1,5 @@
 import type { Pack } from '../pack/pack.ts';
-import { withCurrentNames, type RunSpec } from '../pack/run-spec.ts';
+import type { RunSpec } from '../pack/run-spec.ts';
 
 /** Returns true if a pack has a scenario that the playground can run. */
 export function isPlayable({ scenarios }: Pack): boolean {
@@ -23,7 +23,7 @@ export function playgroundSpec({ views = [], lessons = [], scenarios }: Pack): R
   const playable = scenarios.filter(({ once }) => once !== true);
   const first =
     playable.find(({ name }) => name.endsWith('/quiet')) ?? playable[0] ?? scenarios[0]!;
-  return withCurrentNames(own ?? lessons[0]?.run ?? { scenario: first.name, seed: '1' });
+  return own ?? lessons[0]?.run ?? { scenario: first.name, seed: '1' };
 }
 
 /**

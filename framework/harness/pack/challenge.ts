@@ -1,7 +1,7 @@
 import type { ClusterState } from './cluster-state.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { Move } from './moves.ts';
-import { withCurrentNames, type RunSpec } from './run-spec.ts';
+import type { RunSpec } from './run-spec.ts';
 
 /**
  * An exercise in which the user injects faults to expose a known bug. An attempt succeeds if the
@@ -96,7 +96,7 @@ type Outcome = Pick<RunResult, 'verdict' | 'check' | 'checkTitle' | 'reason'>;
 /** Returns the run of an attempt, with the bug enabled. */
 export function attemptSpec({ run, bug }: Challenge, moves: readonly Move[]): RunSpec {
   const all = [...(run.moves ?? []), ...moves];
-  return { ...withCurrentNames(run), bug, ...(all.length > 0 && { moves: all }) };
+  return { ...run, bug, ...(all.length > 0 && { moves: all }) };
 }
 
 /**

@@ -29,8 +29,6 @@ export interface CitedMessage extends MessageId {
  * - `reaction`: the assignment with which a call continued after it had tested such a name, or else
  *   that call's last test.
  * - `call`: the last statement of the event whose text matches `code`.
- *
- * The roles `decision`, `wait` and `caller` mark no step, because they could only guess one.
  */
 export type Pointer = {
   readonly event: number;
@@ -41,5 +39,4 @@ export type Pointer = {
 } & (
   | { readonly role: 'write' | 'assignment' | 'reaction'; readonly field: RegExp }
   | { readonly role: 'call'; readonly code: RegExp }
-  | { readonly role: 'decision' | 'wait' | 'caller' }
 );

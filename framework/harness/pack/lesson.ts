@@ -1,6 +1,6 @@
 import type { ClusterState } from './cluster-state.ts';
 import type { Challenge } from './challenge.ts';
-import { withCurrentNames, type RunSpec } from './run-spec.ts';
+import type { RunSpec } from './run-spec.ts';
 
 /**
  * An interactive lesson. Each step plays a part of a run and explains the result. See docs/views.md
@@ -193,10 +193,10 @@ export interface Shown {
  */
 export function stepSpec({ run, steps }: Lesson, step: number, stop?: number): RunSpec {
   const { change = {}, slider } = steps[step]!;
-  const spec = { ...withCurrentNames(run), ...withCurrentNames(change) };
+  const spec = { ...run, ...change };
   if (slider === undefined) return spec;
   const selected = slider.stops[stop ?? slider.initial ?? 0]!;
-  const { params, world, ...others } = withCurrentNames(selected.change);
+  const { params, world, ...others } = selected.change;
   return {
     ...spec,
     ...others,

@@ -101,16 +101,6 @@ export class Registry {
     const pack = scenario === undefined ? undefined : this.packOfScenario(scenario);
     throw unknownBug(id, this.bugs, pack === undefined ? [] : bugsOf(pack));
   }
-
-  /** @deprecated Use `bugs`. */
-  get specimens(): readonly KnownBug[] {
-    return this.bugs;
-  }
-
-  /** @deprecated Use `bug`. */
-  specimen(id: string): KnownBug {
-    return this.bug(id);
-  }
 }
 
 /**

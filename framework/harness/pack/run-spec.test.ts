@@ -8,14 +8,14 @@ test('a link that names its bug as "specimen" enables that bug', () => {
   expect(parseRunSpec({ ...run, specimen: 'LK1' })).toEqual({ ...run, bug: 'LK1' });
 });
 
-test("a step can turn off a lesson's bug, whichever name each of them uses", () => {
-  const steps = [{}, { bug: undefined }, { specimen: undefined }, { specimen: 'LK3' }].map(
-    (change) => ({ act: '', say: '', change }),
-  );
-  for (const name of ['bug', 'specimen']) {
-    const about = { name: '', title: '', source: '', text: '' };
-    const lesson: Lesson = { ...about, run: { ...run, [name]: 'LK1' }, steps };
-    const bugs = steps.map((_, i) => stepSpec(lesson, i).bug);
-    expect(bugs).toEqual(['LK1', undefined, undefined, 'LK3']);
-  }
+test("a step can turn off or replace a lesson's bug", () => {
+  const steps = [{}, { bug: undefined }, { bug: 'LK3' }].map((change) => ({
+    act: '',
+    say: '',
+    change,
+  }));
+  const about = { name: '', title: '', source: '', text: '' };
+  const lesson: Lesson = { ...about, run: { ...run, bug: 'LK1' }, steps };
+
+  expect(steps.map((_, i) => stepSpec(lesson, i).bug)).toEqual(['LK1', undefined, 'LK3']);
 });

@@ -1,6 +1,6 @@
 import type { FaultAction, MessageOverride } from '../../../sim/index.ts';
 import type { ClientPlan, ExperimentIdentity, JsonObject, Plan } from '../define/plan.ts';
-import type { LinkOrigin } from '../define/upgrade.ts';
+import type { LinkOrigin } from '../define/stored-plan.ts';
 import type { WorldChoices } from '../define/world-choices.ts';
 import { keyOf, type Move } from './moves.ts';
 
@@ -14,8 +14,6 @@ export interface RunSpec extends LinkOrigin {
   readonly experiment?: ExperimentIdentity | undefined;
   /** The ID of a known bug to enable. */
   readonly bug?: string | undefined;
-  /** @deprecated Use `bug`. */
-  readonly specimen?: string | undefined;
   readonly params?: JsonObject | undefined;
   readonly world?: WorldChoices | undefined;
   readonly edits?: Edits | undefined;
@@ -48,10 +46,7 @@ export class RunSpecError extends Error {
   }
 }
 
-/**
- * Renames the field `specimen` of older links and lessons to `bug`. Call it wherever a spec enters
- * from outside, and before specs are merged.
- */
+/** Renames the field `specimen` of a stored link to `bug`. */
 export function withCurrentNames<S extends Partial<RunSpec>>(spec: S): S {
   if (!('specimen' in spec)) return spec;
   const { specimen, ...others } = spec as { readonly specimen?: string };

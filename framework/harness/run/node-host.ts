@@ -2,7 +2,6 @@ import { appendFileSync } from 'node:fs';
 import { nextTick } from 'node:process';
 import { setImmediate } from 'node:timers';
 import { promiseHooks } from 'node:v8';
-import { findPart } from './node-part-sources.ts';
 import { retainedBytes } from './node-retained-bytes.ts';
 import type { RunOptions } from './run-plan.ts';
 
@@ -46,7 +45,6 @@ export function nodeHost(): RunOptions['host'] {
     },
     yield: (next) => void macrotask(next),
     retainedBytes,
-    findPart,
 
     async runStarts(onStrayRejection) {
       const before = lastRun;

@@ -2,17 +2,9 @@
  * Tracks what a scenario injects while it runs. A plan does not list those faults and steps, so
  * shrinking removes them by adding their names to {@link Plan.skipped}.
  */
-import {
-  World,
-  type FaultAction,
-  type FaultNow,
-  type Predates,
-  type WorldOptions,
-} from '../../../sim/index.ts';
-import { earlierRaft } from '../../../systems/parts/earlier-raft.ts';
+import { World, type FaultAction, type FaultNow, type WorldOptions } from '../../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import { AIMED } from '../define/tolerance.ts';
-import { planPredates, type RunCode } from './earlier-parts.ts';
 
 /** The names of the injections that a run has carried out, in order. */
 export interface Injected {
@@ -32,14 +24,11 @@ export class ScenarioWorld extends World {
   private readonly faultIds = new Set<string>();
   private readonly steps = new Set<string>();
 
-  constructor(plan: Plan, options: Omit<WorldOptions, 'plan'>, code?: RunCode) {
+  constructor(plan: Plan, options: Omit<WorldOptions, 'plan'>) {
     super(plan.seed, {
       ...options,
       plan,
-      predates: planPredates(plan, code) as Predates,
-      replaceParts: earlierRaft,
     });
-    this.rpc.adaptsTimeouts = plan.adaptsTimeouts === true;
     this.skipped = new Set(plan.skipped);
     this.unmatchedSkips = new Set(plan.skipped);
   }

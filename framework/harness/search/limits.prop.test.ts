@@ -8,7 +8,7 @@ import { defineScenario, type Scenario } from '../define/scenario.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';
-import { shrink } from '../shrink/shrink.ts';
+import { shrink } from '../testing/shrink.ts';
 import { searchRuns } from './search.ts';
 import { searchNearby } from '../regression/nearby-plans.ts';
 

@@ -8,7 +8,7 @@ import type { FinishedRun } from '../judge/check.ts';
 import { isDiskChosen, makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';
-import { shrink } from '../shrink/shrink.ts';
+import { shrink } from '../testing/shrink.ts';
 import type { Runner } from './runner.ts';
 import { searchRuns } from './search.ts';
 import { searchNearby } from '../regression/nearby-plans.ts';

@@ -11,7 +11,7 @@ import { checkFixed } from '../regression/check-fixed.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';
-import { shrink } from '../shrink/shrink.ts';
+import { shrink } from '../testing/shrink.ts';
 import { twinOf, twinSpecs, type TwinSpec } from '../testing/twins.ts';
 import { Origin } from './origin.ts';
 import type { Runner } from './runner.ts';

@@ -13,7 +13,7 @@ import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run } from '../run/run-plan.ts';
 import { searchNearby } from '../regression/nearby-plans.ts';
 import { SeedSearch } from '../search/seed-search.ts';
-import { shrink } from './shrink.ts';
+import { shrink } from '../testing/shrink.ts';
 
 const host = nodeHost();
 const PAUSE: FaultAction = { id: 'p', kind: 'pause', node: 's', atMs: 1, untilMs: 500 };

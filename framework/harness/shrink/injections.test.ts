@@ -6,7 +6,7 @@ import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan } from '../run/run-plan.ts';
 import type { ShrinkLimits, Shrunk } from './shrink-plan.ts';
-import { shrink } from './shrink.ts';
+import { shrink } from '../testing/shrink.ts';
 
 const LAYERS = { isSaved: (_key: number): boolean => true, acceptsAlone: (): boolean => false };
 const losesKey7: Implementation = {

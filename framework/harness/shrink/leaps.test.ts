@@ -3,7 +3,7 @@ import type { FaultAction } from '../../../sim/index.ts';
 import { defineScenario } from '../define/scenario.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
-import { shrink } from './shrink.ts';
+import { shrink } from '../testing/shrink.ts';
 import type { Plan } from '../define/plan.ts';
 import { runPlan } from '../run/run-plan.ts';
 import { noLateFaults } from './passes.ts';

@@ -7,7 +7,7 @@ import { defineScenario } from '../define/scenario.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan } from '../run/run-plan.ts';
-import { shrink } from './shrink.ts';
+import { shrink } from '../testing/shrink.ts';
 import type { Plan } from '../define/plan.ts';
 
 const host = nodeHost();

@@ -9,7 +9,6 @@ import { excusedBy, type Outage } from './outages.ts';
 import { outageGapMs } from './standard-scenarios.ts';
 import { areSpare } from './spares.ts';
 import { coveredFamilies } from './covered-faults.ts';
-import { predates } from '../define/upgrade.ts';
 import { guessedSize } from '../experiment/sizes.ts';
 
 /** @param fields the schemas of the scenario's parameters, by name */
@@ -32,7 +31,6 @@ export function declaredCluster(
     tolerance: (params) => toleranceOf(system, params),
     // In a declared outage, the lost servers are also cut off from the clients.
     mayWaitForServer: (t) =>
-      predates(t.plan, 'faults declare their effects') ||
       !coveredFamilies(system, t).some((one) => one === 'pauses' || one === 'one-way cuts'),
   };
 }

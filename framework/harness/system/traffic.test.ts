@@ -3,7 +3,7 @@ import { bulk } from '../../../sim/index.ts';
 import { runScenario } from '../../../tools/testing/index.ts';
 import { defineScenario } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';
-import { nthMessage, runningNode, Traffic } from './traffic.ts';
+import { nthMessage, Traffic } from './traffic.ts';
 
 type AnyTester = Tester<unknown, object>;
 
@@ -69,7 +69,7 @@ test('a scenario can act while the nth message is in flight', async () => {
       t.world.begin({ id: 'crash', kind: 'crash', node: 'server' });
       await t.clientsDone();
     },
-    (t, value) => void stored.push(`${value} on ${runningNode(t)}`),
+    (t, value) => void stored.push(`${value} on ${t.world.kernel.current?.id}`),
   );
 
   expect(new Set(stored)).toEqual(new Set(['apple on server']));

@@ -72,14 +72,6 @@ export function nthMessage(
   });
 }
 
-/**
- * Returns the node whose code is running now. Call it in a function that the scenario hands to the
- * code under test, such as a task's body, to learn where that function really ran.
- */
-export function runningNode({ world }: RunState): string | undefined {
-  return world.kernel.current?.id;
-}
-
 function matches(message: SentMessage, filter: MessageFilter): boolean {
   const { sinceMs = 0, containing } = filter;
   return (

@@ -95,8 +95,6 @@ async function bundledLines(
     ...bundleOptions(root, false),
     stdin: { contents: entry.join('\n'), resolveDir: root },
     packages: 'external',
-    // A copy of only the labs of 0.15.0 lacks this file.
-    external: ['*/earlier-raft.ts'],
     keepNames: false,
     ignoreAnnotations: !treeShaking,
     treeShaking,

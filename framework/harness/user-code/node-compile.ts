@@ -1,5 +1,5 @@
 /** Bundles and compiles a user's file, with simulated Node.js if the code needs it. */
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { readFileSync, realpathSync } from 'node:fs';
 import { builtinModules } from 'node:module';
 import { dirname, relative, resolve, sep } from 'node:path';
 import type { Plugin } from 'esbuild';
@@ -205,20 +205,6 @@ function runningCore(folder: string): Plugin {
         const isNamed = kind === 'entry-point' || realpathSync(folder) === own;
         return isOwn && !isNamed ? { path: `faultlab/${name}`, external: true } : undefined;
       });
-      // A copy of only the labs of 0.15.0 lacks the one file outside them that its Raft imports.
-      // Our file takes its place, and in turn imports the copy's Raft, which may have been edited.
-      let copiedRaft: string | undefined;
-      onResolve({ filter: /\/systems\/parts\/earlier-raft\.ts$/ }, ({ path, resolveDir }) => {
-        const own = ['systems/parts/earlier-raft.ts', 'dist/systems/parts/earlier-raft.js'];
-        if (existsSync(resolve(resolveDir, path))) return undefined;
-        copiedRaft = resolveDir;
-        return { path: own.map((file) => packageFile(file)).find((file) => existsSync(file))! };
-      });
-      onResolve({ filter: /\/raft\/core\/sending\.[jt]s$/ }, ({ importer }) =>
-        copiedRaft !== undefined && /earlier-raft\.[jt]s$/.test(importer)
-          ? { path: resolve(copiedRaft, 'core/sending.ts') }
-          : undefined,
-      );
     },
   };
 }

@@ -20,8 +20,6 @@ export interface TextClerk {
 
 type Op = keyof TextClerk;
 
-/** The operations of a read/write register workload. */
-export const registerOps: readonly Op[] = ['get', 'put'];
 /**
  * The operations of an append workload. Every later read reveals a lost, repeated or reordered
  * write.

@@ -25,7 +25,6 @@ import {
   type KvLab,
   type KvMethods,
 } from './kv-operations.ts';
-import { predates } from '../define/upgrade.ts';
 
 /** A client of a versioned store, in which each put names the version that it replaces. */
 export interface VersionedClerk {
@@ -118,7 +117,7 @@ export function kvOperationsOf(
     async (key, value, version = known.get(key) ?? 0) => {
       if (methods[op] === undefined) {
         // With fewer calls, this clerk would look slower than one that has the operation.
-        const isReplaced = op !== 'get' && !predates(t.plan, 'a get replaces a missing operation');
+        const isReplaced = op !== 'get';
         const effect = isReplaced ? '; gets ran in its place, so this is a different workload' : '';
         t.skipCheck(`the operation ${op}`, `the clerk has no such method${effect}`);
         if (isReplaced) await performer('get')(key, value);

@@ -155,8 +155,7 @@ export class FileSystem {
     this.install(posix.dirname(path));
     const name = content === undefined ? asPrefix(path) : path;
     const stored = content === undefined ? '' : new Uint8Array(content);
-    if (this.owner.run.predates('files are written back')) this.disk.save(name, stored);
-    else this.store.writeBack(name, stored, this.owner.life.id);
+    this.store.writeBack(name, stored, this.owner.life.id);
     this.inodes.create(path, this.owner.nowMs);
   }
 
@@ -170,7 +169,7 @@ export class FileSystem {
       changed.ranges?.push([position, data.length]);
     } else if (typeof stored !== 'string' && stored.length === position)
       this.disk.append(path, data);
-    else if (typeof stored === 'string' || this.owner.run.predates('files are written back')) {
+    else if (typeof stored === 'string') {
       this.overwrite(path, withBytesAt(this.read(path), data, position, false));
     } else if (this.store.profile.unsynced === 'durable') this.disk.saveAt(path, position, data);
     else if (this.store.profile.unsynced === 'writeback') this.disk.writeAt(path, position, data);
@@ -209,10 +208,7 @@ export class FileSystem {
   /** Passes the changes in memory to the disk. It works outside of the node's events too. */
   handOver(): void {
     const { store, owner } = this;
-    for (const [path, { content }] of this.overwritten) {
-      if (store.isExact) store.cache(path, content, owner.life.id);
-      else store.writeBack(path, content, owner.life.id);
-    }
+    for (const [path, { content }] of this.overwritten) store.cache(path, content, owner.life.id);
     this.overwritten.clear();
   }
 
@@ -272,7 +268,7 @@ export class FileSystem {
     if (to.startsWith(asPrefix(from))) throw new FileSystemError('EINVAL');
     if (this.kindOf(to) && this.list(to).length > 0) throw new FileSystemError('ENOTEMPTY');
     const { store } = this;
-    const { version, files, isExact } = store;
+    const { version, files } = store;
     const names = this.disk.list().filter((stored) => stored.startsWith(asPrefix(from)));
     const targetOf = (name: string): string => to + name.slice(from.length);
     const isReplacing = files.has(asPrefix(to));
@@ -284,7 +280,6 @@ export class FileSystem {
         moved++;
       }
     } catch (error) {
-      if (!isExact) throw error;
       const { id } = this.owner.life;
       for (const name of names.slice(0, moved)) this.noteMove(targetOf(name), name);
       for (const name of names)
@@ -292,7 +287,7 @@ export class FileSystem {
       if (isReplacing) store.writeBack(asPrefix(to), '', id);
       throw error;
     }
-    if (isExact) store.groupSince(version);
+    store.groupSince(version);
     if (asPrefix(this.cwd).startsWith(asPrefix(from))) this.cwd = to + this.cwd.slice(from.length);
   }
 
@@ -355,7 +350,7 @@ export class FileSystem {
     this.writeBack(path);
     if (this.kindOf(path) !== 'directory') return { names: [path] };
     const { store } = this;
-    if (store.isExact && store.profile.unsynced !== 'durable') {
+    if (store.profile.unsynced !== 'durable') {
       // The entries include those of other processes, and those that another fsync is still
       // writing. Their files are not flushed, because a failure here must not lose their data.
       const entries = store.unsyncedEntries((name) => posix.dirname(name) === path);

@@ -11,7 +11,7 @@ const pool = perProcess((owner) => ({ owner, random: owner.randomStream('files')
 /** Calls `work` in a later event. Operations that overlap may finish in any order. */
 export function inThreadPool(work: () => void): void {
   const own = pool();
-  const isAlone = own.pending++ === 0 || own.owner.run.predates('file operations overlap');
+  const isAlone = own.pending++ === 0;
   const us = isAlone ? ALONE_US : own.random.between(...CONCURRENT_US);
   const run = withCaller(work);
   own.owner.loop.operation(() => {

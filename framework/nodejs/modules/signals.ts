@@ -15,30 +15,20 @@ const SIGNALS = (
 const IGNORED = /^SIG(USR1|PIPE|CHLD|CONT|URG|XFSZ|WINCH)$/;
 const STOPPING = /^SIG(STOP|TSTP|TTIN|TTOU)$/;
 
-/** In an earlier plan, every signal arrives in a later event, and most count as SIGTERM. */
-function isEarlier({ run }: SimulatedProcess): boolean {
-  return run.predates('the kernel outlives a process');
-}
-
-function numberOf(owner: SimulatedProcess, signal: string): number {
-  const isKnown = !isEarlier(owner) || /^SIG(HUP|INT|KILL)$/.test(signal);
-  return 1 + SIGNALS.indexOf(isKnown ? signal : 'SIGTERM');
-}
-
 function hasHandler({ events }: SimulatedProcess, signal: string): boolean {
   return signal !== 'SIGKILL' && events.listenerCount(signal) > 0;
 }
 
 function takeDefaultAction(owner: SimulatedProcess, signal: string): void {
-  if (IGNORED.test(signal) && !isEarlier(owner)) return;
+  if (IGNORED.test(signal)) return;
   owner.events.removeAllListeners('exit');
-  owner.exitNow(128 + numberOf(owner, signal));
+  owner.exitNow(128 + 1 + SIGNALS.indexOf(signal));
 }
 
 /** Calls the handlers of a signal in a later event. Without handlers, the process may end. */
 export function deliverSignal(owner: SimulatedProcess, signal: string): void {
   owner.loop.operation(() => {
-    if (hasHandler(owner, signal)) owner.events.emit(signal, signal, numberOf(owner, signal));
+    if (hasHandler(owner, signal)) owner.events.emit(signal, signal, 1 + SIGNALS.indexOf(signal));
     else takeDefaultAction(owner, signal);
   });
 }
@@ -52,8 +42,8 @@ export function kill(pid: number | string, signal: string | number = 'SIGTERM'):
     return true;
   }
   if (Number(pid) !== owner.pid) rejectUse('process.kill for another process');
-  const name = isEarlier(owner) ? String(signal) : nameOf(signal);
-  if (isEarlier(owner) || hasHandler(owner, name)) deliverSignal(owner, name);
+  const name = nameOf(signal);
+  if (hasHandler(owner, name)) deliverSignal(owner, name);
   else if (STOPPING.test(name)) rejectUse(`stopping a process with ${name}`);
   else takeDefaultAction(owner, name);
   return true;
@@ -69,6 +59,5 @@ function nameOf(signal: string | number): string {
 /** Implements `process.abort`. */
 export function abort(): void {
   const owner = currentProcess();
-  if (isEarlier(owner)) owner.exitNow(134);
   takeDefaultAction(owner, 'SIGABRT');
 }

@@ -41,7 +41,7 @@ export function followRequests(server: Server, socket: Socket & { parser?: Parse
     if (latest !== undefined) latest.request = request;
     return onIncoming.call(parser, request, ...rest);
   };
-  if (!checks.has(server) && !owner.run.predates('HTTP requests time out')) scheduleCheck(server);
+  if (!checks.has(server)) scheduleCheck(server);
 }
 
 /** Enforces `headersTimeout` and `requestTimeout` periodically while the server has connections. */

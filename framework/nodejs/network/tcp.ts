@@ -34,19 +34,16 @@ export class TcpStack implements ConnectionHost {
     endsOfRuns.set(owner.world, this.allEnds);
     this.random = owner.randomStream('tcp');
     this.nic.onPacket('tcp', (segment: Segment, from) => this.receive(segment, from));
-    const isOutlived = !owner.run.predates('the kernel outlives a process');
     owner.closers.push(() => {
       this.listeners.clear();
       for (const connection of this.connections.values()) connection.close();
-      if (!isOutlived) return;
       owner.loop.flush();
       if (owner.life.alive) this.orphan();
     });
     // A process that is killed runs no closers.
-    if (isOutlived)
-      owner.life.crashListeners.add({
-        ownerDied: ({ ending }) => void (ending === 'exit' && this.orphan()),
-      });
+    owner.life.crashListeners.add({
+      ownerDied: ({ ending }) => void (ending === 'exit' && this.orphan()),
+    });
   }
 
   /** Lets the connections of the ended process deliver their data and close. */

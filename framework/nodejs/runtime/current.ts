@@ -120,7 +120,6 @@ function createInertProcess(): SimulatedProcess {
     warn() {},
     printed() {},
     loaded() {},
-    predates: () => false,
   };
   let created!: SimulatedProcess;
   world.addNode('localhost', (env) => void (created = new SimulatedProcess({ env, run }, 1)));

@@ -120,15 +120,13 @@ export class SimulatedProcess implements LoopOwner {
   countClockRead(): void {
     const { kernel } = this.world;
     if (this.clockReads.event !== kernel.event) this.clockReads = { event: kernel.event, count: 0 };
-    if (++this.clockReads.count <= FREE_CLOCK_READS || this.run.predates('clock reads take time'))
-      return;
+    if (++this.clockReads.count <= FREE_CLOCK_READS) return;
     kernel.spentUs += CLOCK_READ_US;
     this.life.hold(kernel.stepNow);
   }
 
   /** Differs between machines, and is the same after a restart, as in a container. */
   get pid(): number {
-    if (this.run.predates('the kernel outlives a process')) return FIRST_PID;
     return FIRST_PID + this.world.nodeIds().indexOf(this.life.id);
   }
 
@@ -163,7 +161,7 @@ export class SimulatedProcess implements LoopOwner {
     if (this.launch === undefined) {
       const machine = this.world.machine(this.life.id);
       machine.ownExit = new Error(`process.exit(${code})`);
-      if (!this.run.predates('the kernel outlives a process')) machine.keepPower();
+      machine.keepPower();
       this.world.crash(this.life.id);
     }
     throw CrashSignal.instance;

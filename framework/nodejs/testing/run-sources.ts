@@ -26,8 +26,6 @@ interface SimulationOptions extends NodeProgramOptions {
   readonly seed?: number;
   /** Default: `main.cjs`. */
   readonly entry?: string;
-  /** The version of Faultlab that the plan names as its writer. Default: the current one. */
-  readonly version?: string;
 }
 
 type Simulate = (
@@ -41,7 +39,7 @@ type Simulate = (
  * `parts` has the arguments for one node, separated by spaces.
  */
 export function simulatorOf(file: (name: string) => string): Simulate {
-  return async (parts, world = {}, { seed = 1, entry = 'main.cjs', version, ...options } = {}) => {
+  return async (parts, world = {}, { seed = 1, entry = 'main.cjs', ...options } = {}) => {
     const lines: string[] = [];
     const onOutput = (line: string): void => void lines.push(line);
     const trace = new Trace();
@@ -57,7 +55,7 @@ export function simulatorOf(file: (name: string) => string): Simulate {
       },
       run: (t) => t.sleep(20_000),
     });
-    const plan = { ...makePlan(scenario, String(seed), {}), ...(version && { faultlab: version }) };
+    const plan = makePlan(scenario, String(seed), {});
     // After a failure, `runScenario` would bundle this file, and with it most of the project.
     const { result } = await runInTest(scenario, plan, { repeat: false }, { trace });
     return { lines, result, trace, labels: new Set([...trace].map(({ label }) => label)) };

@@ -30,9 +30,8 @@ export function planChanges(a: Plan, b: Plan): PlanChange[] {
 function worldOf(plan: Plan): Entry[] {
   const { scenario, streamSeed, profile, disk, clocks, hardware, ties, code = {} } = plan;
   const { scenarioFile, impl, specimen: bug, hash, runtime } = code;
-  const fastSaves = String(plan.fastSaves === true);
   const hasChosenClocks = plan.hasChosenClocks?.toString();
-  const named = { scenario, profile, disk, clocks, hardware, ties, streamSeed, fastSaves };
+  const named = { scenario, profile, disk, clocks, hardware, ties, streamSeed };
   const codeOf = {
     'scenario file': scenarioFile,
     implementation: impl,

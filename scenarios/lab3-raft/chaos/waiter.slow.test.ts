@@ -4,7 +4,7 @@ import { Registry } from '../../../framework/harness/pack/registry.ts';
 import { makePlan } from '../../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { runPlan, type Run } from '../../../framework/harness/run/run-plan.ts';
-import { shrink } from '../../../framework/harness/shrink/shrink.ts';
+import { shrink } from '../../../framework/harness/testing/shrink.ts';
 import { makeRaft, type MakeRaft } from '../../../raft/index.ts';
 import type { FaultAction } from '../../../sim/index.ts';
 import { runScenario } from '../../../tools/testing/run-scenario.ts';
@@ -125,12 +125,17 @@ test('the tester finds a single leader, which sends no RPC, without delay', asyn
   expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
 });
 
-test('shrinking turns off the polling and most extra commands', async () => {
-  const options = { host: nodeHost(), implementation: withBug(registry.bug('R18')) };
-  // A stored plan keeps its run if Raft changes.
-  const plan = makePlan(chaos, '1', { params: { ...chaos.formerDefaults, heartbeatMs: 100 } });
-  const shrunk = await shrink(chaos, { ...plan, faultlab: '0.14.0' }, options);
+test(
+  'shrinking turns off the polling and most extra commands',
+  { meta: { budget: [1_100_000, 'it shrinks a whole chaos run'] } },
+  async () => {
+    const options = { host: nodeHost(), implementation: withBug(registry.bug('R18')) };
+    const plan = makePlan(chaos, '8', {
+      params: { polls: true, persister: 'files', heartbeatMs: 100 },
+    });
+    const shrunk = await shrink(chaos, plan, options);
 
-  expect(shrunk?.plan.params).toMatchObject({ polls: false, pumpMs: 1000 });
-  expect(shrunk?.after.events).toBeLessThan(300);
-});
+    expect(shrunk?.plan.params).toMatchObject({ polls: false, pumpMs: 1000 });
+    expect(shrunk?.after.events).toBeLessThan(300);
+  },
+);

@@ -24,7 +24,6 @@ export const catchUp: ScriptedTest = {
   name: 'raft/catch-up',
   description: 'servers miss commands and changes of leader, and catch up without a new command',
   servers: 5,
-  switches: { lateReplies: 'also delay a reply of a follower that the majority needs' },
   atLeast: { leaders: 3, 'servers that caught up': ROUNDS },
   script: (official, cluster) => fallBehindInRounds(official, cluster, false),
 };
@@ -75,7 +74,6 @@ async function fallBehindInRounds(
     await loseLastCommand(official, cluster, direction);
     await loseRepair(official, cluster, direction);
   }
-  if (cluster.t.plan.params['lateReplies'] !== true) return;
   // The first reply is a rejection. A later one may also acknowledge entries or a snapshot.
   for (const position of [1, random.between(2, 4)]) {
     if (!cluster.t.skips(`reply ${position} is late`))

@@ -1,4 +1,3 @@
-import { predates } from '../../../framework/harness/define/upgrade.ts';
 import type { Official } from '../assertions.ts';
 import type { ScriptedTest } from '../scripted.ts';
 
@@ -25,7 +24,7 @@ export const idle: ScriptedTest = {
       subject: { node: cluster.ids, term: term + 1 },
       message: `the term went from ${term} to ${later} during ${IDLE_MS / 1000} s without faults`,
     }));
-    if (!predates(t.plan, 'an idle cluster loses a follower')) await loseFollower(official);
+    await loseFollower(official);
   },
 };
 

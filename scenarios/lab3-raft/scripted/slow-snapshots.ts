@@ -19,7 +19,6 @@ export const slowSnapshots: ScriptedTest = {
   name: 'raft/slow-snapshots',
   description: 'snapshots lag far behind the applied state, including those sent to a follower',
   servers: 3,
-  switches: { followerMayLag: 'wait only for a majority while the replies are delayed' },
   snapshotEvery: SNAPSHOT_EVERY,
   snapshotMs: SNAPSHOT_MS,
   atLeast: { agreements: ROUNDS, 'snapshots sent': 5 },
@@ -34,7 +33,7 @@ export const slowSnapshots: ScriptedTest = {
     };
     t.inject({ id: 'late', kind: 'delay', from: follower, extraMs: [LATE_MS, LATE_MS] });
     // A leader may give up on a call before its late reply, and then cannot advance the follower.
-    const needed = t.plan.params['followerMayLag'] === true ? size - 1 : size;
+    const needed = size - 1;
     for (let i = 0; i < ROUNDS; i++) {
       for (let n = 1; n < SNAPSHOT_EVERY; n++) await cluster.start(leader, official.command());
       await official.agree(needed);

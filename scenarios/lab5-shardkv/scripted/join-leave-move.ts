@@ -13,7 +13,6 @@ import {
   type StartedRun,
 } from '../scripted.ts';
 import { startWorkers } from '../workers.ts';
-import { predates } from '../../../framework/harness/define/upgrade.ts';
 
 const GROUPS = 8;
 const WORKERS = 5;
@@ -43,11 +42,8 @@ export const joinLeaveMove: ScriptedTest = {
     'shards used': 12,
   },
   async script(run) {
-    const isEarlier = predates(run.t.plan, 'empty shards move to lagging groups');
-    const { t, cluster, ctrler, client } = await (isEarlier
-      ? begin(run)
-      : beginWithEmptyMoves(run));
-    const members = isEarlier ? [FIRST_GID] : gidsOf(await ctrler.query());
+    const { t, cluster, ctrler, client } = await beginWithEmptyMoves(run);
+    const members = gidsOf(await ctrler.query());
     const gids = [...cluster.groups.keys(), ...addGroups(run, GROUPS - cluster.groups.size)];
     const outside = gids.filter((gid) => !members.includes(gid));
     const workers = startWorkers(run, WORKERS);

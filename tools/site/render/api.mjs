@@ -11,8 +11,6 @@ import {
   ReflectionKind,
 } from 'typedoc';
 
-const DEPRECATED = 'Deprecated names, kept for compatibility';
-
 /** A module with more exports than this gets one page per topic. */
 const MAX_EXPORTS = 80;
 
@@ -78,7 +76,7 @@ const app = await Application.bootstrapWithPlugins({
   skipErrorChecking: true,
   disableSources: true,
   excludeExternals: true,
-  groupOrder: ['Topics', 'Functions', 'Classes', '*', 'References', DEPRECATED],
+  groupOrder: ['Topics', 'Functions', 'Classes', '*', 'References'],
   sortEntryPoints: false,
   logLevel: 'Error',
 });
@@ -100,36 +98,6 @@ app.converter.on(
   },
   1000,
 );
-
-/** Lists a module's deprecated exports last. TypeDoc ignores the mark on a re-export. */
-function groupDeprecated(context, module) {
-  const symbols = exportedSymbols.get(module) ?? [];
-  for (const one of module.children ?? []) {
-    const tags = [
-      symbols.find(({ name }) => name === one.name),
-      context.getSymbolFromReflection(one),
-    ].flatMap((symbol) => symbol?.getJsDocTags() ?? []);
-    const mark = tags.find(({ name }) => name === 'deprecated');
-    if (mark === undefined) continue;
-    const text = (mark.text ?? []).map((part) => part.text).join('');
-    if (!one.isDeprecated()) addTag(one.signatures?.[0] ?? one, '@deprecated', text);
-    addTag(one, '@group', DEPRECATED);
-  }
-}
-
-function addTag(reflection, name, text) {
-  reflection.comment ??= new Comment();
-  reflection.comment.blockTags.push(new CommentTag(name, [{ kind: 'text', text }]));
-}
-
-const exportedSymbols = new Map();
-app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, module) => {
-  if (!module.kindOf(ReflectionKind.Module)) return;
-  exportedSymbols.set(
-    module,
-    context.checker.getExportsOfModule(context.getSymbolFromReflection(module)),
-  );
-});
 
 /** Moves the exports of a large module into one namespace per topic, each of which is a page. */
 function splitByTopic(context, module) {
@@ -160,10 +128,7 @@ function splitByTopic(context, module) {
   }
 }
 app.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context) => {
-  for (const module of context.project.children) {
-    groupDeprecated(context, module);
-    splitByTopic(context, module);
-  }
+  for (const module of context.project.children) splitByTopic(context, module);
 });
 
 const project = await app.convert();

@@ -3,7 +3,6 @@ import './no-eval.ts';
 import type { Pack } from '../../../framework/harness/pack/pack.ts';
 import { Registry } from '../../../framework/harness/pack/registry.ts';
 import type { Platform } from '../../../framework/harness/job/job.ts';
-import type { EditedParts } from '../../../framework/harness/run/earlier-parts.ts';
 import { handleRequest } from '../../../framework/report/live/handle-request.ts';
 import type { WorkerRequest } from '../../../framework/report/live/protocol.ts';
 import { browserHost } from './browser-host.ts';
@@ -13,12 +12,9 @@ const post = postMessage.bind(globalThis);
 const host = browserHost();
 const clockMs = performance.now.bind(performance);
 
-/**
- * Starts to handle the page's requests to simulate the system that `pack` defines.
- * @param edited the parts that the build has found edited, which an old link must not replace
- */
-export function serve(pack: Pack, edited: EditedParts): void {
-  const platform: Platform = { host: { ...host, findPart: (part) => edited[part] }, clockMs };
+/** Starts to handle the page's requests to simulate the system that `pack` defines. */
+export function serve(pack: Pack): void {
+  const platform: Platform = { host, clockMs };
   const registry = new Registry([pack]);
   addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {
     handleRequest(registry, data, platform).then(

@@ -12,31 +12,18 @@ const wish = { scenario: 'kvraft/chaos-3', seed: '1', params: { chaosMs: 500 } }
 const digest = 'ba3fe0c7858fb8e6';
 const oldLink = gzipSync(JSON.stringify({ faultlab: '0.4.0', wish, digest })).toString('base64url');
 
-async function digestOf(link: string): Promise<string> {
-  const spec = parseRunSpec((await decodeRun(link)).wish);
-  const platform = { host: nodeHost(), clockMs: () => 0 };
-  return (await executeSpec(registry, spec, 'verdict', platform)).report.result.digest;
-}
-
-test('a link of 0.4.0 keeps its run, also when it is shared again', async () => {
+test('a link of 0.4.0 keeps its options and its warning, also when shared again', async () => {
   const sharedAgain = await encodeRun((await decodeRun(oldLink)).wish, digest);
+  const spec = parseRunSpec((await decodeRun(sharedAgain)).wish);
+  const platform = { host: nodeHost(), clockMs: () => 0 };
+  const { plan, result } = (await executeSpec(registry, spec, 'verdict', platform)).report;
 
-  expect(await digestOf(oldLink)).toBe(digest);
-  expect(await digestOf(sharedAgain)).toBe(digest);
-  expect(await digestOf(await encodeRun(wish, digest))).not.toBe(digest);
-});
-
-test('a link of 0.4.0 names an edited part that it keeps', async () => {
-  const source = { file: 'raft/mine.ts', isEdited: true, isCopy: false, isKept: true };
-  const platform = { host: { ...nodeHost(), findPart: () => source }, clockMs: () => 0 };
-  const shared = await decodeRun(oldLink);
-  const { report } = await executeSpec(registry, parseRunSpec(shared.wish), 'verdict', platform);
-
-  expect(linkWarnings(shared, report.result)).toContainEqual(
-    expect.stringMatching(/keeps the group commit .* raft\/mine\.ts may not have run/),
-  );
-  expect(linkWarnings(shared, { digest })).toEqual([]);
-  expect(linkWarnings(shared, { digest: '0' })).toEqual([expect.stringContaining('0.4.0')]);
+  expect(plan?.params).toMatchObject({ chaosMs: 500, persister: 'files', load: 'steady' });
+  for (const link of [oldLink, sharedAgain]) {
+    expect(linkWarnings(await decodeRun(link), result)).toContainEqual(
+      expect.stringContaining('0.4.0, whose simulator differed'),
+    );
+  }
 });
 
 test('a link of 0.4.0 still matches the lesson or challenge that it came from', async () => {

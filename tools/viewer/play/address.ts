@@ -1,5 +1,5 @@
 /** Reads and writes the fragment of the playground's URL, such as `#lesson=figure-8&step=3`. */
-import { upgradeLink } from '../../../framework/harness/define/upgrade.ts';
+import { withOrigin } from '../../../framework/harness/define/stored-plan.ts';
 import type { RunResult } from '../../../framework/harness/judge/result.ts';
 import { VERSION } from '../../../framework/harness/define/version.ts';
 import { withCurrentNames, type RunSpec } from '../../../framework/harness/pack/run-spec.ts';
@@ -97,15 +97,15 @@ export async function decodeRun(encoded: string): Promise<SharedRun> {
   ) {
     throw new Error('This link does not describe a run. Ask for a new link.');
   }
-  return { faultlab, wish: withCurrentNames(upgradeLink(wish, faultlab)), digest };
+  return { faultlab, wish: withCurrentNames(withOrigin(wish, faultlab)), digest };
 }
 
 /**
  * Returns the warnings about a shared link's run: that its digest differs from the link's, and
- * those of the run itself if another version has made the link, since they name the parts it keeps.
+ * those of the run itself if another version has made the link.
  */
 export function linkWarnings(
-  { faultlab, ...sent }: SharedRun,
+  { faultlab, wish, ...sent }: SharedRun,
   { digest, warnings = [] }: Pick<RunResult, 'digest' | 'warnings'>,
 ): readonly string[] {
   const isOwnVersion = faultlab === VERSION;
@@ -113,5 +113,6 @@ export function linkWarnings(
     ? 'The code may have changed since the link was made'
     : `The link was made by Faultlab ${faultlab}, and this is ${VERSION}`;
   const mismatch = `This run differs from the one that was shared. ${cause}.`;
-  return [...(sent.digest === digest ? [] : [mismatch]), ...(isOwnVersion ? [] : warnings)];
+  const isOwnRun = isOwnVersion && wish.faultlab === undefined;
+  return [...(sent.digest === digest ? [] : [mismatch]), ...(isOwnRun ? [] : warnings)];
 }

@@ -83,8 +83,6 @@ var mailbox struct {
 	elapsedNs float64
 	// isTimer is 1 if the simulator has called into the program because a timer is due.
 	isTimer uint32
-	// mergesSaves is 1 in a stored plan that treats consecutive saves as one.
-	mergesSaves uint32
 }
 
 var (

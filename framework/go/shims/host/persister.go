@@ -40,7 +40,7 @@ func (p *Persister) Save(state, snapshot []byte) {
 	TraceSave(p.snapshot, snapshot)
 	isSame := compare.Equal(snapshot, p.snapshot)
 	followsSave := p.sent == sent && mailbox.outLen > p.start
-	if followsSave && (mailbox.mergesSaves != 0 || isSame && compare.Equal(state, p.state)) {
+	if followsSave && isSame && compare.Equal(state, p.state) {
 		// A crash between two equal saves leaves the same data as a crash after them, so this save
 		// replaces the last frame. Any other save needs a frame of its own.
 		mailbox.outLen = p.start

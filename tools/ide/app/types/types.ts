@@ -40,7 +40,7 @@ const OPTIONS: ts.CompilerOptions = {
   allowJs: true,
   erasableSyntaxOnly: true,
   skipLibCheck: true,
-  paths: { faultlab: ['/faultlab/sim/index.d.ts'], 'faultlab/*': ['/faultlab/*/index.d.ts'] },
+  paths: { faultlab: ['/faultlab/sim/public.d.ts'], 'faultlab/*': ['/faultlab/*/public.d.ts'] },
 };
 
 /** The code of the note that TypeScript attaches to an error that `await` may fix. */

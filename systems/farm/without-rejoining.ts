@@ -1,6 +1,6 @@
 /**
- * The earlier version of this FaRM, in which a machine that has restarted or was removed stays
- * away. Stored plans and the parameter `rejoins=false` select it.
+ * The FaRM of the parameter `rejoins=false`, in which a machine that has restarted or was removed
+ * stays away.
  */
 import { Application } from './client.ts';
 import { Manager } from './manager.ts';

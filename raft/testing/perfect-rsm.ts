@@ -1,7 +1,7 @@
 import { type Env, pack, worldKeyOf } from '../../sim/index.ts';
 import { synchronous } from '../factory.ts';
-import type { MakeRsm, Rsm, RsmHost, StateMachine, SubmitResult } from './contract.ts';
-import { Replica } from './replica.ts';
+import type { MakeRsm, Rsm, RsmHost, StateMachine, SubmitResult } from '../rsm/contract.ts';
+import { Replica } from '../rsm/replica.ts';
 
 /** The key that all servers with a mock `env` share. */
 const NO_WORLD = {};

@@ -2,8 +2,8 @@ import { ours } from '../define/implementation.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { runPlan, type RunOptions } from '../run/run-plan.ts';
-import { shrinkPlan, type ShrinkLimits, type Shrunk } from './shrink-plan.ts';
-import { trialRunOf, type RunPlan, type TrialRun } from './trial-run.ts';
+import { shrinkPlan, type ShrinkLimits, type Shrunk } from '../shrink/shrink-plan.ts';
+import { trialRunOf, type RunPlan, type TrialRun } from '../shrink/trial-run.ts';
 
 /** Options of {@link shrink}: how to run plans, and when to stop. */
 export interface ShrinkOptions
