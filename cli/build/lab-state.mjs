@@ -22,7 +22,6 @@ async function bundle(files) {
     bundle: true,
     format: 'esm',
     platform: 'node',
-    packages: 'external',
     external: ['./sim/*'],
     sourcemap: 'external',
     write: false,

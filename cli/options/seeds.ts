@@ -25,7 +25,10 @@ export function seedRange(options: SeedOptions): SeedRange {
   if (options.seeds !== undefined) {
     if (options.count !== undefined)
       throw new UsageError('--seeds cannot be combined with --count; use only one of them');
-    const range = parseRange(options.seeds);
+    const isCount = /^\d+$/.test(options.seeds);
+    const range = parseRange(
+      isCount ? `1..${parseCount('--seeds', options.seeds)}` : options.seeds,
+    );
     return { ...range, prefix: prefix + range.prefix };
   }
   const isTimed = options.duration !== undefined;

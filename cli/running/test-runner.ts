@@ -69,7 +69,8 @@ export class TestRunner implements TestHost {
   private async sweep(runs: Runs, test: TestSpec): Promise<SeedResults> {
     const { options } = runs;
     const results: RunResult[] = [];
-    const { summary, header } = await sweep(runs, wholeRange(test.range), this.interrupted, {
+    const job = { ...wholeRange(test.range), isOneOfMany: true };
+    const { summary, header } = await sweep(runs, job, this.interrupted, {
       onRun: (result) => test.onResult(result, options, results.push(result)),
     });
     return { options, range: plannedRange(runs, test), results, summary, demands: header };

@@ -1,5 +1,6 @@
 /** Methods that modify an array, a map or a set. */
-const MUTATORS = 'set|add|delete|clear|push|pop|shift|unshift|splice|fill|sort|reverse|copyWithin';
+export const MUTATORS: string =
+  'set|add|delete|clear|push|pop|shift|unshift|splice|fill|sort|reverse|copyWithin';
 
 /**
  * Returns true if some code appears to assign to a variable, or to modify its content.

@@ -168,9 +168,14 @@ export class TestFaults {
     if (problem !== undefined) throw new UsageError(`${method}: ${problem}`);
     const state = { ...t.selectors.roleState(), reserved };
     const { nodes: ids, missed } = resolveTargets(names, topology, state);
+    for (const name of names)
+      session.roles.set(name, session.roles.get(name) === true || !missed.includes(name));
     for (const name of missed) {
       const advice = name.endsWith('leader') ? '; wait for one with cluster.leader' : '';
-      t.warn(`${method}: "${name}" stood for no node at ${t.now()} ms${advice}`);
+      const text = `${method}: "${name}" stood for no node at ${t.now()} ms${advice}`;
+      // Later, an election may be in progress by chance.
+      if (t.now() === 0) throw new UsageError(text);
+      t.warn(text);
     }
     return [...ids];
   }

@@ -102,6 +102,10 @@ export class StateBoard {
     return [...this.missed].filter((field) => !this.published.has(field));
   }
 
+  publishedFields(): string[] {
+    return [...this.published];
+  }
+
   /** Removes the published state of a node that crashed. */
   forget(node: string): void {
     if (this.shown.delete(node)) this.notifyListeners();

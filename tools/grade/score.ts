@@ -217,6 +217,7 @@ function verdictOf(
     ...compiled.map((row) => row.verdict),
     ...all.flatMap((row) => (row.isUnscored === true ? row : row.stricter)?.verdict ?? []),
   ].map(codeOf);
+  if (outcomes.some(({ kind }) => kind === 'noCode')) codes.push(codeOf('vacuous'));
   const failures = all.flatMap((row) => row.failures.concat(row.stricter?.failures ?? []));
   if (failures.some(({ check }) => check === INTERNAL_ERROR)) codes.push(ExitCode.internal);
   const exitCode = worstExitCode(isInterrupted ? [...codes, ExitCode.interrupted] : codes);

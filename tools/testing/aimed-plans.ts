@@ -6,6 +6,7 @@ import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
 import {
   isDiskChosen,
+  startOfSearch,
   makePlan,
   type PlanOverrides,
 } from '../../framework/harness/run/make-plan.ts';
@@ -41,7 +42,7 @@ export async function aimedPlans(
   const learned: SearchRun[] = [];
   for (let seed = 1; seed <= SEEDS && !learned.some(({ run }) => isAbandoned(run.result)); seed++) {
     const first = makePlan(scenario, `aimed-${seed}`, options);
-    const runs = searchRuns(first, {
+    const runs = searchRuns(startOfSearch(scenario, first, options), {
       run: (plan, how) => runInTest(scenario, plan, options, how),
       keepsDisk: (plan) => isDiskChosen(scenario, plan, options),
     });

@@ -111,6 +111,7 @@ function nameProblem(
 ): string | undefined {
   if (ALL_OPTIONS.has(name)) return undefined;
   if (scenarios.some(({ layers }) => name in layers)) return `"${name}" belongs in "layers"`;
+  if (name === 'invariants') return 'pass withInvariants(scenario, invariants) as the scenario';
   if (name === 'evaluate') return 'pass the loaded code as { implementation }';
   const intended = RENAMED.get(name) ?? intendedName(name, OPTIONS[caller]);
   if (intended === undefined || !OPTIONS[caller].includes(intended)) return undefined;

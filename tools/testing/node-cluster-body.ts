@@ -47,6 +47,8 @@ export class ClusterBody<T> implements Driver {
   ending: { readonly value: T } | { readonly error: unknown } | undefined = undefined;
   /** Set if the body has broken a rule of `withCluster`, so that its run means nothing. */
   misuse: UsageError | undefined = undefined;
+  /** Set if the end of the run has cut off a task that may have assertions. */
+  cutOff: string | undefined = undefined;
   private readonly body: () => T | Promise<T>;
   private readonly promises = new Map<Call, WatchedPromise<unknown>>();
   /** The number of `resolves` and `rejects` assertions whose promises have not settled. */
@@ -166,10 +168,14 @@ export class ClusterBody<T> implements Driver {
       return one.name !== LINGER && (!isTimeout || calls.includes(one, this.earlierCalls));
     });
     if (call === undefined) return;
-    t.warn(
+    const text =
       `withCluster cut off a task that still waited for ${call.name} after the body had ` +
-        'returned, so the rest of that task did not run. If it has assertions, await it',
-    );
+      'returned, so the rest of that task did not run. If it has assertions, await it';
+    t.warn(text);
+    // An older task may be a loop or the loser of a race, but this one has done nothing yet.
+    const index = calls.indexOf(call);
+    if (index >= this.earlierCalls! && index < (this.lingerIndex ?? calls.length))
+      this.cutOff = text;
   }
 
   private reject(problem: string): UsageError {

@@ -119,6 +119,7 @@ export async function loadImplementation(
  */
 export async function loadScenario(file: string | URL, name?: string): Promise<Scenario> {
   const code = await loadFile(findPath(file, callerFile(loadScenario)));
+  await code.watchVariables?.();
   const scenario = await evaluateWithinLimits(code, () => scenarioOf(code, name));
   if (name !== undefined && scenario.name !== name) {
     throw new UserCodeError(

@@ -6,7 +6,11 @@ import type { Plan } from '../../framework/harness/define/plan.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import type { SearchExtent } from '../../framework/harness/define/search-extent.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
-import { isDiskChosen, type PlanOverrides } from '../../framework/harness/run/make-plan.ts';
+import {
+  isDiskChosen,
+  startOfSearch,
+  type PlanOverrides,
+} from '../../framework/harness/run/make-plan.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import type { SearchedKinds } from '../../framework/harness/search/exposure.ts';
 import { Origin } from '../../framework/harness/search/origin.ts';
@@ -95,7 +99,9 @@ export class Search {
   private async planOf(round: number): Promise<Plan> {
     const { plans, seed } = this.options;
     if (plans !== undefined) return await sampleOne(plans, this.numbers.uint32());
-    return await planInTest(this.scenario, `${seed}-${round}`, this.options);
+    const { scenario, options } = this;
+    const plan = await planInTest(scenario, `${seed}-${round}`, options);
+    return options.autoFaults === false ? plan : startOfSearch(scenario, plan, options);
   }
 }
 

@@ -25,6 +25,9 @@ import { parseVariables } from './variables.ts';
 import { Bail } from '../../../framework/harness/sweep/bail.ts';
 import { printNotes } from '../../terminal/output.ts';
 
+/** The default number of seeds of a search. Each has about 100 runs. */
+const SEARCH_SEEDS = 10;
+
 export interface SweepCommandOptions
   extends TargetOptions, SeedOptions, JobsOption, ReporterOptions {
   readonly shard?: string | undefined;
@@ -43,15 +46,10 @@ export async function sweepCommand(
   options: SweepCommandOptions,
 ): Promise<number> {
   const interrupted = onInterrupt();
-  const { seeds = '' } = options;
   const choice = (['seeds', 'count', 'fresh'] as const).find((name) => options[name] !== undefined);
   if (options.onlyFailed === true && choice !== undefined)
     printNotes('Note', [
       `--only-failed takes its seeds from the last sweep, not from --${choice}.`,
-    ]);
-  else if (/^\d+$/.test(seeds) && Number(seeds) > 1)
-    printNotes('Note', [
-      `--seeds ${seeds} is one seed. To run ${seeds} seeds, use --count ${seeds}.`,
     ]);
   if (options.watch !== true) return await sweepOnce(words, options, interrupted);
   const { impl, faults, pack = [], invariants = [] } = options;
@@ -87,6 +85,8 @@ async function sweepScenarios(
   if (options.vary !== undefined)
     return await compare(named, options, jobOf(withSameSeeds(options))(), interrupted, reporter);
   const newJob = jobOf(options);
+  const isCounted = (options.seeds ?? options.count ?? options.duration) !== undefined;
+  const newSearchJob = isCounted ? newJob : jobOf({ ...options, count: String(SEARCH_SEEDS) });
   const scenarios = await skipIncompatible(named, words, options.impl, interrupted);
   await validateScenarios(scenarios, options, newJob(), interrupted);
   const exitCodes: number[] = [];
@@ -94,7 +94,8 @@ async function sweepScenarios(
   const sweeps = {
     jobs: workerCount(options, seedCount(newJob().range)),
     scenarios,
-    job: newJob,
+    job: (_: string, runs: Runs) =>
+      runs.options.faults === options.faults ? newJob() : newSearchJob(),
     options,
     isOnlyFailed: options.onlyFailed,
     opened: (runs: Runs) => runs.warnOfIdleCode(),
@@ -111,6 +112,10 @@ async function sweepScenarios(
 /** Returns the other tests to run, if the user has named a lab or system and chosen no settings. */
 async function huntOf(runs: Runs): Promise<Hunted> {
   const { scenario, info, options } = runs;
+  if (info.isSearched === true && isPath(scenario) && options.faults === undefined) {
+    const searched = { ...options, faults: 'auto' };
+    return { runs: await Runs.next(runs, scenario, searched, runs.interrupted) };
+  }
   const isScenario = [info.name, info.test].includes(scenario) || isPath(scenario);
   if (isScenario || !hasOnlyCodeOptions(options)) return { runs };
   const { planHunt } = await import('./plan-hunt.ts');

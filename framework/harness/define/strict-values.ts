@@ -55,6 +55,17 @@ type Guard = ProxyHandler<object>;
 
 const STRICT: Guard = { get: (target, key) => readField(target, key) };
 
+/** Returns a guard for a record whose fields are optional, and all among `names`. */
+export function optionalFields(names: readonly string[]): Guard {
+  return {
+    get(target, key) {
+      if (typeof key === 'string' && !(key in target) && !names.includes(key))
+        rejectField(key, `one of: ${names.join(', ')}`);
+      return (target as Record<string | symbol, unknown>)[key];
+    },
+  };
+}
+
 const VIEW_ADVICE =
   ". To read a field of view() as node.view.NAME, give the invariant the option { view: ['NAME'] }";
 

@@ -84,6 +84,7 @@ const otherRuns = z.object({
       repro: z.string().optional(),
       skipped: z.string().optional(),
       situations: z.record(z.string(), z.number()).optional(),
+      unmet: z.array(z.string()).optional(),
       failure: otherFields
         .extend({ scenario: z.string(), repro: z.string() })
         .loose()

@@ -27,7 +27,13 @@ export function coverageOf(
     ...(experiment?.faults[0] === undefined ? [] : idleNamedFaults(named, ineffective)),
   ];
   const isUndisturbed = run.impact?.isUndisturbed === true && (isOwnLoad || isChangedLab);
+  // A fault that has met its target may spare it by chance, and so may a random choice of targets.
+  const unmatched = idleFaults.filter((id) => run.idleFaults.includes(id) && !/ random/.test(id));
+  const { unmet = [], neverMet = [], verdict } = run.result;
+  const isMissed = idleFaults.length > 0 && verdict === 'pass';
   return {
+    ...(isMissed && { unmet: [...unmet, ...idleFaults.map(idleText)] }),
+    ...(isMissed && { neverMet: [...neverMet, ...unmatched.map(idleText)] }),
     // A probe is calibrated for its scenario's own sizes and faults. Others may never reach it.
     ...((experiment !== undefined || isChangedLab) && { awaited: [] }),
     ...(idleFaults.length > 0 && { idleFaults, idleReasons: reasonsOf(idleFaults, run) }),
@@ -35,6 +41,10 @@ export function coverageOf(
     ...(isOwnLoad && run.impact?.isUnserved === true && { isUnserved: true }),
     ...(isOwnLoad && isUndisturbed && { vacuity: 'the faults met no operation' }),
   };
+}
+
+function idleText(name: string): string {
+  return `the fault "${name}" had no effect`;
 }
 
 function reasonsOf(

@@ -17,12 +17,17 @@ describe('a variable of a module', () => {
     ['is pushed to', 'n.push(1)'],
     ['takes a key', 'n.set(k, 1)'],
     ['loses one', 'n.byKey.delete(k)'],
+    ['is destructured into', '({ n } = k)'],
+    ['takes fields', 'Object.assign(n, k)'],
+    ['is indexed by an element', 'n[k[i]].push(1)'],
   ])('that %s is reported', (_what, change) => {
     expect(names(`var n = [0];\nfunction f(i, k) {\n  ${change};\n}`)).toEqual(['n']);
   });
 
   test.each([
     ['is read', 'return n'],
+    ['is logged', 'console.log(`n=${n}`)'],
+    ['has the name of a class field', 'return class { n = 1; }'],
     ['is compared', 'return n === 1 || n == 2 || n >= 3 || n <= 4 || n !== 5'],
     ['is the name of a field', 'this.n = 1; o.n++'],
     ['is a part of a longer name', 'nn = 1; $n = 2; n2++'],

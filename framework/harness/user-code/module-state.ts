@@ -1,4 +1,6 @@
-import { isChanged } from '../changed-variable.ts';
+import { getLineInfo, parse, type AnyNode, type Identifier } from 'acorn';
+import { isChanged, MUTATORS } from '../changed-variable.ts';
+import { boundNames, childrenOf, keyName } from '../record/javascript/syntax.ts';
 
 /** A module-level variable that the code modifies, so that its state outlives a call. */
 export interface ModuleVariable {
@@ -7,49 +9,59 @@ export interface ModuleVariable {
   readonly where: string;
 }
 
-/** Matches a top-level declaration as the bundler emits it for `let`, `const` and `class`. */
-const DECLARATION = /^(?:var|let|const) (?<rest>.*)$/;
-const NAMES = /(?:^|, )(?<name>[A-Za-z_$][\w$]*)(?= = |[;,]|$)/g;
-
-/** Matches parameters, arguments and literals, whose commas do not separate declarations. */
-const BRACKETS = /\(.*\)|\[.*\]|\{.*\}/g;
-
 /** Matches the initializer of an empty collection. */
-const EMPTY = /^ = (?:\/\*.*?\*\/ )?(?:new (?:Map|Set)\(\)|\[\]|\{\}|Object\.create\(null\))[;,]/;
+const EMPTY = /^(?:new (?:Map|Set)\(\)|\[\]|\{\}|Object\.create\(null\))$/;
 
 /** Matches a name such as NO_ENTRIES, and the bundler's name for the exports of a module. */
 const CONSTANT = /^[^a-z]*$|_exports\d*$/;
 
 /**
- * Finds the top-level variables that a bundle appears to modify. This is a textual heuristic: it is
- * fooled by local variables of the same name and misses changes through aliases, except those of a
- * collection that starts empty. Use the result as a hint, never as proof of a bug.
+ * Finds the top-level variables that a bundle appears to modify. The bundler gives no inner
+ * variable the name of a top-level one. Changes through aliases are missed, except those of a
+ * collection that starts empty.
  * @param at maps a 1-based position in the bundle to a source location
  */
 export function moduleVariables(
   bundle: string,
   at: (line: number, column: number) => string | undefined,
 ): readonly ModuleVariable[] {
-  return bundle.split('\n').flatMap((line, i) => {
-    const rest = DECLARATION.exec(line)?.groups?.['rest'];
-    if (rest === undefined) return [];
-    const offset = line.length - rest.length;
-    return [
-      ...rest.replaceAll(BRACKETS, ({ length }) => '#'.repeat(length)).matchAll(NAMES),
-    ].flatMap((match) => {
-      const name = match.groups!['name']!;
-      const column = offset + match.index + match[0].indexOf(name) + 1;
-      const where = at(i + 1, column);
-      if (where === undefined) return [];
+  const program = parse(bundle, { ecmaVersion: 'latest', allowImportExportEverywhere: true });
+  const changed = new Set<string>();
+  const visit = (node: AnyNode): void => {
+    for (const { name } of rootsOf(targetOf(node))) changed.add(name);
+    childrenOf(node).forEach(visit);
+  };
+  visit(program);
+  const declarators = program.body.flatMap((node) =>
+    node.type === 'VariableDeclaration' ? node.declarations : [],
+  );
+  return declarators.flatMap(({ id, init }) =>
+    boundNames(id).flatMap(({ name, start }) => {
       const isFilledLater =
-        !CONSTANT.test(name) && EMPTY.test(line.slice(column - 1 + name.length));
+        init && !CONSTANT.test(name) && EMPTY.test(bundle.slice(init.start, init.end));
       // The bundler gives a class a second name, by which it refers to its own static fields.
-      const names = line.includes(`${name} = class _${name} `) ? [name, `_${name}`] : [name];
-      return isFilledLater || names.some((one) => isChanged(one, bundle, line))
-        ? [{ name, where }]
-        : [];
-    });
-  });
+      const inner = init?.type === 'ClassExpression' ? init.id?.name : undefined;
+      if (!isFilledLater && !changed.has(name) && !changed.has(inner ?? name)) return [];
+      const { line, column } = getLineInfo(bundle, start);
+      const where = at(line, column + 1);
+      return where === undefined ? [] : [{ name, where }];
+    }),
+  );
+}
+
+/** Returns the expression or pattern that a node modifies. */
+export function targetOf(node: AnyNode): AnyNode | undefined {
+  if (node.type === 'AssignmentExpression') return node.left;
+  if (node.type === 'UpdateExpression') return node.argument;
+  if (node.type === 'UnaryExpression' && node.operator === 'delete') return node.argument;
+  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return undefined;
+  const [owner, method = ''] = [keyName(node.callee.object), keyName(node.callee)];
+  if (owner === 'Object' && method === 'assign') return node.arguments[0];
+  return MUTATORS.split('|').includes(method) ? node.callee.object : undefined;
+}
+
+export function rootsOf(target: AnyNode | undefined): Identifier[] {
+  return target?.type === 'MemberExpression' ? rootsOf(target.object) : boundNames(target ?? null);
 }
 
 /** Matches the head of a function that each run calls. */

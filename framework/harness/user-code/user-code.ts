@@ -62,6 +62,8 @@ export interface UserCode {
   variables(): readonly ModuleVariable[];
   /** Returns those `variables` of a scenario file whose values appear to reach the next run. */
   lastingVariables?(): readonly ModuleVariable[];
+  /** Makes runs notice if one of `variables` outlives a crash. Call it before `load`. */
+  watchVariables?(): Promise<void>;
   /**
    * Checks that the code did not modify a JavaScript builtin, and undoes any such change. Call it
    * after the code has run.
@@ -188,6 +190,10 @@ export function userCodeOf(compiled: CompiledCode, path: string, paths: SourcePa
     mapStack,
     variables,
     lastingVariables: () => variables().filter((one) => !isFreshInEachRun(one, code)),
+    async watchVariables() {
+      const found = compiled.watch === undefined ? [] : variables();
+      if (found.length > 0) await compiled.watch!(found);
+    },
     frameOf,
     checkBuiltins,
   };

@@ -30,6 +30,10 @@ export function setBundleRewriter(next: BundleRewriter | undefined): void {
   rewriter = next;
 }
 
+export function hasBundleRewriter(): boolean {
+  return rewriter !== undefined;
+}
+
 export type Body = (...args: unknown[]) => unknown;
 
 /**
