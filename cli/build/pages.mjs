@@ -79,7 +79,7 @@ async function bundle(input, output) {
         },
       },
     },
-    plugins: [listInputs, rejectNodeImports, ...removeUnused],
+    plugins: [listInputs, rejectNodeImports],
   });
   return [result]
     .flat()
@@ -118,84 +118,6 @@ const rejectNodeImports = {
     },
   },
 };
-
-/** The labs' unlisted scenarios and the grader's hints, which no page uses. */
-const UNLISTED = [
-  /^import .* '\.\/(driven|known-output)\.ts';$/gm,
-  /^import .* '\.\/hints\.ts';$/gm,
-  /^ {2}unlisted: .*,$/gm,
-  /^ {2}hints,$/gm,
-];
-
-/**
- * The parts of Zod that every schema refers to but no page uses: the conversions to JSON Schema,
- * and deprecated methods such as `z.string().email()`. `z.email()` still works.
- */
-const UNUSED_ZOD = [
-  /^ +inst\._zod\.processJSONSchema = .*\);$/gm,
-  /^ +(input|output): createStandardJSONSchemaMethod\(.*$/gm,
-  /^ +\w+\(params\) \{\n +return (createToJSON|this\.check\(core\._\w+\(Zod).*\n +\},$/gm,
-];
-
-/** The code that calls a user's invariants. The rest of its class finds an empty list of them. */
-const EVALUATION = [
-  /^ {4}const alike = [^]*?^ {4}\}$/gm,
-  /^ {2}private (check|checkOperations|evaluate)\([^]*?^ {2}\}$/gm,
-  /^ +\.\.\.\(outer !== undefined .*,$/gm,
-  /^ +const outer = [^]*?given\.';$/gm,
-];
-
-/** The text that the pages leave out, by the files that contain it. */
-const REMOVALS = [
-  { id: /scenarios\/lab[1-5][^/]+\/pack\.ts$/, patterns: UNLISTED },
-  // Only the grader reads these.
-  {
-    id: /scenarios\/lab[45][^/]+\/pack\.ts$/,
-    patterns: [/^ {2}courseFigures,$/gm, /^ {2}longTests: \[[^\]]*\],$/gm],
-  },
-  // Only the grader, and the command when it loads a user's code, read these.
-  {
-    id: /scenarios\/lab5[^/]+\/pack\.ts$/,
-    patterns: [/^ {2}beyond: \[[^]*?^ {2}\],$/gm, /^ {2}contracts: \{[^]*?^ {2}\},$/gm],
-  },
-  // The playground's worker records no code, so it has none to explain or to fit into a page.
-  {
-    id: /page\/(page-explanation|run-page)\.ts$/,
-    patterns: [/^ +if \(report\.recording\) .*;$/gm],
-  },
-  { id: /page\/page-explanation\.ts$/, patterns: [/^ +values: namedValuesText\(.*\),$/gm] },
-  { id: /scenarios\/lab[3-5][^/]+\/pack\.ts$/, patterns: [/^.*\bdiagnoseRaftStall\b.*$/gm] },
-  // A page loads no invariants of a user, so its nodes need not offer their states.
-  {
-    id: /scenarios\/(state-sources|lab3-raft\/invariants\/watch|lab5-shardkv\/cluster)\.ts$/,
-    patterns: [/^ +[\w.]+\.expose\?\.\(.*\);$/gm],
-  },
-  { id: /run\/scenario-tester\.ts$/, patterns: [/^ +this\.states\b.*;$/gm] },
-  { id: /run\/own-invariants\.ts$/, patterns: EVALUATION },
-  // Only shrinking, which no page does, checks a history while its run is in progress.
-  { id: /judge\/linearizable\.ts$/, patterns: [/^ +watch: .*,$/gm] },
-  { id: /models\/versioned-kv\.ts$/, patterns: [/^ +online: .*,$/gm] },
-  // A page runs only our own models, and saves no history.
-  { id: /porcupine-ts\/findings\.ts$/, patterns: [/^ +this\.probe = .*;$/gm] },
-  { id: /run\/run-plan\.ts$/, patterns: [/reading: readingOf\(.*\)\)/g] },
-  { id: /zod\/v4\/classic\/schemas\.js$/, patterns: UNUSED_ZOD },
-  // Zod needs its memoizer only for cyclic data, and a page parses only JSON.
-  { id: /zod\/v4\/classic\/schemas\.js$/, patterns: [/^ +_ensureDefaultMemoizer\(\);$/gm] },
-  // A page runs only our own scenarios, which need no test runner.
-  { id: /run\/run-plan\.ts$/, patterns: [/^ +if \(.*\) rejectRunnerError\(.*\);$/gm] },
-  // This build has already validated every pack, by importing the catalogue.
-  { id: /pack\/(define-pack|registry)\.ts$/, patterns: [/^ +checkPacks\(.*\);$/gm] },
-];
-
-/** @type {Plugin[]} */
-const removeUnused = REMOVALS.map(({ id, patterns }) => ({
-  name: 'remove-unused',
-  enforce: 'pre',
-  transform: {
-    filter: { id },
-    handler: (code, file) => patterns.reduce((rest, one) => rewrite(file, rest, one, ''), code),
-  },
-}));
 
 /** @type {(name: string, content: string) => void} */
 function write(name, content) {
@@ -459,7 +381,4 @@ export const buildPlayground = builder(async (edit) => {
   const layout = await layOutWorkers();
   fs.writeFileSync(path.join(out, LAYOUT), JSON.stringify({ ...layout, ofPage }));
   await writeWorkerScripts(layout);
-  const unmatched = REMOVALS.find(({ id }) => !inputs.some((file) => id.test(normalizePath(file))));
-  if (unmatched !== undefined)
-    throw new Error(`no file matches ${String(unmatched.id)}; update the pattern in cli/build/`);
 });

@@ -11,9 +11,9 @@ import { FIRST_SYSTEM } from './page.ts';
  * The size limit for the page and the core script (simulator and checker), which every visitor
  * loads.
  */
-const MAX_FIRST_DOWNLOAD = 320_000;
+const MAX_FIRST_DOWNLOAD = 400_000;
 /** The size limit for the script of one system, including the protocols that it builds on. */
-const MAX_SYSTEM = 100_000;
+const MAX_SYSTEM = 130_000;
 
 const { page, scripts } = playgroundFiles('Playground', FIRST_SYSTEM);
 const scriptOf = (name: string): string => scripts.get(`scripts/${name}.js`)!;
