@@ -1,6 +1,7 @@
 /** Tests the verdicts and errors of invariants of operations. */
 import { expect, test } from 'vitest';
 import { operationInvariant, sometimes, type OperationStep } from '../framework/harness/core.ts';
+import { labFields } from '../framework/harness/run/operation-fields.ts';
 import { makeKvClerk, type MakeKvClerk } from '../kvsrv/index.ts';
 import { labScenario, overSeeds, withCluster, withInvariants } from '../tools/testing/labs.ts';
 import { runScenario } from '../tools/testing/run-scenario.ts';
@@ -40,6 +41,8 @@ test.each<[Check, RegExp]>([
   [({ operation }) => Reflect.get(operation, 'result') === 0, /no field "result".*output/],
   [({ operation }) => Reflect.get(operation.requests[0]!, 'replay') === 0, /no field "replay"/],
   [({ operation }) => Reflect.get(operation.requests, 'size') === 0, /no field "size"/],
+  [({ operation }) => operation.input['verson'] !== 1, /no field "verson"; use one of: .*version/],
+  [({ operation }) => operation.output?.['error'] !== 'ErrMaybe', /no field "error".*: .*err,/],
   [({ operation }) => Boolean(Object.assign(operation.input, { op: 1 })), /cannot be changed/],
 ])('%s is an error', async (check, error) => {
   const message = await loseReply(check);
@@ -59,11 +62,28 @@ test.each<Check>([
   expect(report).toMatch(/c0's put .* threw after 0 ms: .*a bug of the clerk/);
 });
 
-test('a test without an operation is vacuous', async () => {
-  const invariants = [operationInvariant('mine', () => true)];
-  await expect(withCluster('kv', { invariants }, (kv) => kv.sleep(10))).rejects.toThrow(
-    /vacuous[^]*no operation of a client has ended/,
-  );
+test('a field that only other operations have is undefined', async () => {
+  const check: Check = ({ operation: { input, output } }) =>
+    (input['owner'] ?? input['command'] ?? output!['version'] ?? output!['index']) === undefined;
+  expect(await loseReply(check)).toBe('passed');
+});
+
+test.each([
+  'mapreduce/chaos',
+  'kv/chaos',
+  'lock/basic',
+  'raft/chaos-3',
+  'raft/bank',
+  'kvraft/chaos-3',
+  'rsm/any-raft',
+  'shardkv/chaos-3',
+])('every field in the history of %s can be read in any lab', async (name) => {
+  const { history } = await runScenario(await labScenario(name), 1, { repeat: false });
+  expect(history.length).toBeGreaterThan(0);
+  for (const side of ['input', 'output'] as const) {
+    const fields = new Set(history.flatMap((line) => Object.keys(line[side] ?? {})));
+    expect(labFields(side)).toEqual(expect.arrayContaining([...fields]));
+  }
 });
 
 test.each<[Check, string]>([

@@ -168,15 +168,17 @@ export class TestFaults {
     if (problem !== undefined) throw new UsageError(`${method}: ${problem}`);
     const state = { ...t.selectors.roleState(), reserved };
     const { nodes: ids, missed } = resolveTargets(names, topology, state);
-    for (const name of names)
-      session.roles.set(name, session.roles.get(name) === true || !missed.includes(name));
     for (const name of missed) {
-      const advice = name.endsWith('leader') ? '; wait for one with cluster.leader' : '';
-      const text = `${method}: "${name}" stood for no node at ${t.now()} ms${advice}`;
-      // Later, an election may be in progress by chance.
+      const advice = name.endsWith('leader')
+        ? 'wait for one with cluster.leader'
+        : 'wait until a node has that role, or name a node';
+      const text = `${method}: "${name}" stood for no node at ${t.now()} ms; ${advice}`;
+      // Later, an election may be in progress by chance, so the whole test is judged instead.
       if (t.now() === 0) throw new UsageError(text);
       t.warn(text);
     }
+    for (const name of names)
+      session.roles.set(name, session.roles.get(name) === true || !missed.includes(name));
     return [...ids];
   }
 

@@ -200,7 +200,12 @@ test('the sides of a partition take different servers', () =>
 test('faults without an effect, and a list of latencies, get warnings', async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   const faults = [{ kind: 'pause', node: 's0', atMs: 9000 }] as const;
-  await withCluster('raft', { latency: [5, 50], faults }, (cluster) => cluster.pause('leader'));
+  await withCluster('raft', { latency: [5, 50], faults }, async (cluster) => {
+    await cluster.sleep(1);
+    cluster.pause('leader');
+  });
+  // Without this run, the test would be vacuous.
+  await withCluster('raft', {}, (cluster) => cluster.sleep(1));
   const texts = warn.mock.calls.map(([text]) => text).join('\n');
   warn.mockRestore();
 

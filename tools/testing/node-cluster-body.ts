@@ -13,7 +13,7 @@ import {
   type Session,
 } from '../../scenarios/driven/session.ts';
 import { libraryAssertions } from '../../framework/harness/run/library-assertions.ts';
-import { WatchedPromise, WatchedSleep } from './watched-promise.ts';
+import { WatchedCall } from './watched-promise.ts';
 
 /** The reason of a run whose body has returned false, which fails a property of fast-check. */
 export const RETURNED_FALSE = 'the test returned false';
@@ -47,10 +47,10 @@ export class ClusterBody<T> implements Driver {
   ending: { readonly value: T } | { readonly error: unknown } | undefined = undefined;
   /** Set if the body has broken a rule of `withCluster`, so that its run means nothing. */
   misuse: UsageError | undefined = undefined;
-  /** Set if the end of the run has cut off a task that may have assertions. */
+  /** The error for a task that the body's last step has started, and that never got any further. */
   cutOff: string | undefined = undefined;
   private readonly body: () => T | Promise<T>;
-  private readonly promises = new Map<Call, WatchedPromise<unknown>>();
+  private readonly promises = new Map<Call, WatchedCall<unknown>>();
   /** The number of `resolves` and `rejects` assertions whose promises have not settled. */
   private openAssertions = 0;
   /** The number of calls before the event in which the body returned. Undefined until then. */
@@ -104,11 +104,10 @@ export class ClusterBody<T> implements Driver {
   }
 
   promise<R>(call: Call, result: Promise<R>): Promise<R> {
-    const Watched = isTimer(call) ? WatchedSleep : WatchedPromise;
-    const promise = new Watched<R>((resolve) => resolve(result));
+    const promise = new WatchedCall<R>((resolve) => resolve(result));
     // The body may await a rejected call later. If it never does, that is reported at its end.
     void Promise.prototype.then.call(promise, undefined, () => {});
-    if (promise instanceof WatchedSleep) promise.firstUse = undefined;
+    promise.firstUse = undefined;
     this.promises.set(call, promise);
     return promise;
   }
@@ -152,7 +151,7 @@ export class ClusterBody<T> implements Driver {
       (call) => call.name !== LINGER && (!isTimer(call) || calls.includes(call, this.earlierCalls)),
     );
     if (isOver || !isBusy) {
-      this.warnOfCutOffTask();
+      this.noteCutOffTask();
       session.invoke(END, [null]);
     } else if (this.lingerIndex === undefined) {
       this.lingerIndex = lingerIndex;
@@ -160,22 +159,24 @@ export class ClusterBody<T> implements Driver {
     }
   }
 
-  private warnOfCutOffTask(): void {
+  private noteCutOffTask(): void {
     const { pending, calls, t } = this.session;
-    const call = [...pending].find((one) => {
-      const promise = this.promises.get(one);
-      const isTimeout = promise instanceof WatchedSleep && promise.mayBeTimeout;
+    const waiting = [...pending].filter((one) => {
+      const isTimeout = isTimer(one) && this.promises.get(one)?.mayBeTimeout === true;
       return one.name !== LINGER && (!isTimeout || calls.includes(one, this.earlierCalls));
     });
+    // An older task may be a loop or the loser of a race, but one of these has done nothing yet.
+    const ofLastStep = calls.slice(this.earlierCalls, this.lingerIndex);
+    const unstarted = waiting.find(
+      (one) => ofLastStep.includes(one) && this.promises.get(one)?.isRaced !== true,
+    );
+    const call = unstarted ?? waiting[0];
     if (call === undefined) return;
     const text =
       `withCluster cut off a task that still waited for ${call.name} after the body had ` +
       'returned, so the rest of that task did not run. If it has assertions, await it';
-    t.warn(text);
-    // An older task may be a loop or the loser of a race, but this one has done nothing yet.
-    const index = calls.indexOf(call);
-    if (index >= this.earlierCalls! && index < (this.lingerIndex ?? calls.length))
-      this.cutOff = text;
+    if (unstarted === undefined) t.warn(text);
+    else this.cutOff = text;
   }
 
   private reject(problem: string): UsageError {

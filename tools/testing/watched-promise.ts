@@ -16,23 +16,28 @@ export class WatchedPromise<T> extends Promise<T> {
   }
 }
 
-/** The promise of a sleep. It tells a task that sleeps from the timeout of a race. */
-export class WatchedSleep<T> extends WatchedPromise<T> {
+/** The promise of a cluster's call. It tells a task that waits from the loser of a race. */
+export class WatchedCall<T> extends WatchedPromise<T> {
   /** Holds the stack of the code that first used the promise. */
   firstUse: Error | undefined;
 
   static {
     // `await` and `Promise.race` call `then` in a later job, but read the constructor at once.
     Reflect.defineProperty(this.prototype, 'constructor', {
-      get(this: WatchedSleep<unknown>) {
+      get(this: WatchedCall<unknown>) {
         this.firstUse ??= new Error('the first use');
-        return WatchedSleep;
+        return WatchedCall;
       },
     });
   }
 
+  /** True if the promise was first passed to a race. */
+  get isRaced(): boolean {
+    return /\.(race|any) \(<anonymous>/.test(this.firstUse?.stack ?? '');
+  }
+
   /** True if the promise was first passed to a race, or chained as the timeout of one would be. */
   get mayBeTimeout(): boolean {
-    return /\.(race|any|then) \(<anonymous>/.test(this.firstUse?.stack ?? '');
+    return this.isRaced || /\.then \(<anonymous>/.test(this.firstUse?.stack ?? '');
   }
 }

@@ -77,8 +77,7 @@ async function runOnce(
     const done = await runWithTrace(runs, order, options).catch(blaming(file));
     if (done === undefined) return runs.reportInterruptedJob(job);
     // A regression asks only whether its failure has gone.
-    const result =
-      expected === undefined ? asSingleRun(done.result, 'seed' in job.from) : done.result;
+    const result = expected === undefined ? asSingleRun(done.result) : done.result;
     const report = { ...done, result };
     const folder = writeRun(target, report);
     if (options.out !== undefined && isAsExpected(result))

@@ -1,6 +1,6 @@
 /** Adjusts what a run claims and demands if the user has chosen its settings. */
 import type { Scenario } from '../define/scenario.ts';
-import type { RunResult } from '../judge/result.ts';
+import { unmetFault, type RunResult } from '../judge/result.ts';
 import type { CommandOverrides } from '../run/make-plan.ts';
 import type { Run } from '../run/run-plan.ts';
 import { idleNamedFaults } from '../experiment/named-faults.ts';
@@ -32,8 +32,8 @@ export function coverageOf(
   const { unmet = [], neverMet = [], verdict } = run.result;
   const isMissed = idleFaults.length > 0 && verdict === 'pass';
   return {
-    ...(isMissed && { unmet: [...unmet, ...idleFaults.map(idleText)] }),
-    ...(isMissed && { neverMet: [...neverMet, ...unmatched.map(idleText)] }),
+    ...(isMissed && { unmet: [...unmet, ...idleFaults.map(unmetFault)] }),
+    ...(isMissed && { neverMet: [...neverMet, ...unmatched.map(unmetFault)] }),
     // A probe is calibrated for its scenario's own sizes and faults. Others may never reach it.
     ...((experiment !== undefined || isChangedLab) && { awaited: [] }),
     ...(idleFaults.length > 0 && { idleFaults, idleReasons: reasonsOf(idleFaults, run) }),
@@ -41,10 +41,6 @@ export function coverageOf(
     ...(isOwnLoad && run.impact?.isUnserved === true && { isUnserved: true }),
     ...(isOwnLoad && isUndisturbed && { vacuity: 'the faults met no operation' }),
   };
-}
-
-function idleText(name: string): string {
-  return `the fault "${name}" had no effect`;
 }
 
 function reasonsOf(

@@ -1,0 +1,78 @@
+/** Finds out what a passing run of `withCluster` did not test. */
+import { describeFault, type FaultAction } from '../../sim/index.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { idleNamedFaults } from '../../framework/harness/experiment/named-faults.ts';
+import { unmetFault, type RunResult } from '../../framework/harness/judge/result.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import type { Run } from '../../framework/harness/run/run-plan.ts';
+import type { Session } from '../../scenarios/driven/session.ts';
+import type { ClusterOptions } from './cluster-plan.ts';
+import { warnOfGaps, warnOnce } from './node-warning.ts';
+
+/**
+ * Warns of the checks that a passing run has skipped, and of the faults that had no effect.
+ * @returns what the test has asked for, and another of its runs must therefore achieve
+ */
+export function reviewPass(
+  lab: string,
+  options: ClusterOptions,
+  run: Run,
+  session: Session,
+): string[] {
+  const { unchecked = [], warnings = [], seed } = run.result;
+  warnOfGaps({ scenario: lab, unchecked });
+  for (const text of warnings) warnOfGaps({ scenario: lab, warning: { text, seed, seeds: 1 } });
+  const { ofOptions, ofMethods } = idleFaultsOf(options, run, session);
+  for (const fault of [...ofOptions, ...ofMethods]) {
+    const text = `withCluster: in a run of ${lab}, "${fault}" had no effect before the body ended`;
+    warnOnce(text, `${lab} ${fault.split(' ')[0]}`);
+  }
+  const absent = [...session.roles].flatMap(([name, hasHadHolder]) => (hasHadHolder ? [] : name));
+  // A body may cut a link only to show that nothing needs it, so a method's fault may be idle.
+  return [
+    ...ofOptions.map(unmetFault),
+    ...absent.map((name) => `"${name}" never stood for a node; wait until a node has that role`),
+    ...(run.result.heldInvariants?.length === 0 ? [noInvariantText(run.result)] : []),
+  ];
+}
+
+/** @throws UsageError if a run has passed without its invariants or without the code under test */
+export function rejectVacuous({ labInvariants = [] }: Scenario, result: RunResult): void {
+  // A generated body may make no call, so invariants of operations are judged over the whole test.
+  const needsCalls = labInvariants.every(({ component }) => component === 'operation');
+  const hasNone = result.heldInvariants?.length === 0 && !needsCalls;
+  const reason = hasNone ? noInvariantText(result) : result.neverMet?.join(', and ');
+  if (reason !== undefined) throw new UsageError(`withCluster: vacuous: ${reason}`);
+}
+
+function noInvariantText({ unchecked = [] }: RunResult): string {
+  const gaps = unchecked.map((text) => `\n  not checked: ${text}`).join('');
+  return `none of your invariants was evaluated${gaps}`;
+}
+
+/** Describes the faults without an effect, separately for the options and for the body's calls. */
+function idleFaultsOf(
+  { faults: listed = [] }: ClusterOptions,
+  { plan, idleFaults, ineffectiveFaults }: Run,
+  { t: { world }, needNoEffect }: Session,
+): Record<'ofOptions' | 'ofMethods', string[]> {
+  // Among the many short runs of a property, a random loss is bound to spare some.
+  const unchanged = plan.faults.filter(
+    (one) => !('ppm' in one) && ineffectiveFaults?.includes(one.id),
+  );
+  const idleIds = [...idleFaults, ...unchanged.map(({ id }) => id)];
+  const describeIdle = (faults: readonly FaultAction[]): string[] =>
+    faults
+      .filter(({ id }) => idleIds.includes(id))
+      .map((one) => describeFault(one, world.network.profile.style));
+  const planned = new Set(plan.faults.map(({ id }) => id));
+  return {
+    ofOptions: [
+      ...idleNamedFaults(plan.faults.slice(listed.length), idleIds),
+      ...describeIdle(plan.faults.slice(0, listed.length)),
+    ],
+    ofMethods: describeIdle(
+      world.faultsStarted.filter(({ id }) => !planned.has(id) && !needNoEffect.has(id)),
+    ),
+  };
+}
