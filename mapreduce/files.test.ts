@@ -43,6 +43,21 @@ describe.each<Kind>(['shared', 'remote'])('%s files', (kind) => {
     expect(outputOf(world)).toBe('early');
   });
 
+  test('a second commit of the same temporary name is refused', async () => {
+    const results: boolean[] = [];
+    const world = await together(kind, {
+      a: async (files) => {
+        for (const content of ['first', 'second']) {
+          await files.write('tmp', content);
+          results.push(await files.commit('tmp', 'out'));
+        }
+      },
+    });
+
+    expect(results).toEqual([true, false]);
+    expect(outputOf(world)).toBe('first');
+  });
+
   test('reading a missing file returns undefined', async () => {
     const read: unknown[] = [];
     await together(kind, {
@@ -106,6 +121,45 @@ test('a commit whose reply is lost happens once and still reports success', asyn
   expect(world.network.overrides.unmatched).toBe(0);
   expect(answers).toEqual([true]);
   expect(outputOf(world)).toBe('whole');
+});
+
+test.each(['write', 'commit'])('a late copy of a %s spares a reused name', async (type) => {
+  const fate = { delayUs: 1000, and: 'duplicate', copyLaterUs: 500_000 } as const;
+  const world = await together(
+    'remote',
+    {
+      a: async (files, env) => {
+        await files.write('tmp', 'first');
+        await files.commit('tmp', 'other');
+        await files.write('tmp', 'second');
+        await env.sleep(1000);
+        await files.commit('tmp', 'out');
+      },
+    },
+    { overrides: [{ link: 'a>server', type, n: 0, fate }] },
+  );
+
+  expect(world.network.overrides.unmatched).toBe(0);
+  expect(outputOf(world)).toBe('second');
+});
+
+test('a write from before a restart does not replace a later one', async () => {
+  const world = await together(
+    'remote',
+    {
+      a: async (files, env) => {
+        await files.write('tmp', `incarnation ${env.incarnation}`);
+        await env.sleep(1000);
+        await files.commit('tmp', 'out');
+      },
+    },
+    {
+      overrides: [{ link: 'a>server', type: 'write', n: 0, fate: { delayUs: 500_000 } }],
+      faults: [{ id: 'c', kind: 'crash', node: 'a', atMs: 10, untilMs: 20 }],
+    },
+  );
+
+  expect(outputOf(world)).toBe('incarnation 2');
 });
 
 test.each<Kind>(['shared', 'remote'])('a write to %s files is durable on return', async (kind) => {

@@ -27,16 +27,38 @@ export function sharedFiles({ disk }: Pick<Env, 'disk'>): Files {
   };
 }
 
+/** Identifies a request among those of its sender. A retransmission has the same ID. */
+type RequestId = readonly [incarnation: number, sequence: number];
+
 /** Returns the RPC handlers of a file server that serves its own disk. It stands in for GFS. */
 export function fileServer({ disk }: Pick<Env, 'disk'>): Readonly<Record<string, CallHandler>> {
+  const sessions = new Map<string, { incarnation: number; applied: Set<number> }>();
+  // A worker may reuse a temporary name. A late copy of a request, or a late request from before
+  // the worker's restart, would then overwrite or remove the new file.
+  const applyOnce = (
+    sender: string,
+    [incarnation, sequence]: RequestId,
+    change: () => void,
+  ): void => {
+    let session = sessions.get(sender);
+    if (session === undefined || session.incarnation < incarnation)
+      sessions.set(sender, (session = { incarnation, applied: new Set() }));
+    if (session.incarnation > incarnation || session.applied.has(sequence)) return;
+    change();
+    session.applied.add(sequence);
+  };
   return {
     read: ({ name }: { name: string }) => ({ content: contentToString(disk.read(name)) }),
-    write({ name, content }: { name: string; content: string }) {
-      disk.save(name, content);
+    write({ name, content, id }: { name: string; content: string; id: RequestId }, sender) {
+      applyOnce(sender, id, () => disk.save(name, content));
       return {};
     },
-    commit({ from, to }: { from: string; to: string }) {
-      return { isFirst: commitOn(disk, from, to) };
+    commit({ from, to, id }: { from: string; to: string; id: RequestId }, sender) {
+      // The request that creates `to` is stored, so that a retransmission gets the same reply,
+      // even after a crash of the server.
+      const [request, creator] = [`${sender} ${id.join(' ')}`, `${to}.request`];
+      applyOnce(sender, id, () => commitOn(disk, from, to, () => disk.save(creator, request)));
+      return { isFirst: disk.exists(to) && disk.read(creator) === request };
     },
   };
 }
@@ -46,10 +68,11 @@ const RETRY_MS = 50;
 
 /**
  * Implements {@link Files} with RPCs to a {@link fileServer}, retrying each request until it gets a
- * reply. All requests are idempotent. A repeated commit finds its own file in place and reports
- * success again.
+ * reply. Call it only once per incarnation of a node, because it numbers the node's requests.
  */
 export function remoteFiles(env: Env, server: Peer): Files {
+  let sequence = 0;
+  const nextId = (): RequestId => [env.incarnation, sequence++];
   const ask = async (method: string, args: object): Promise<unknown> => {
     for (;;) {
       const reply = await server.call(method, args);
@@ -62,29 +85,24 @@ export function remoteFiles(env: Env, server: Peer): Files {
       return ((await ask('read', { name })) as { content?: string }).content;
     },
     async write(name, content) {
-      await ask('write', { name, content });
+      await ask('write', { name, content, id: nextId() });
     },
     async commit(from, to) {
-      return ((await ask('commit', { from, to })) as { isFirst: boolean }).isFirst;
+      return ((await ask('commit', { from, to, id: nextId() })) as { isFirst: boolean }).isFirst;
     },
   };
 }
 
-function commitOn(disk: Env['disk'], from: string, to: string): boolean {
+/** Implements {@link Files.commit}. Calls `beforeRename` only if `from` is about to become `to`. */
+function commitOn(disk: Env['disk'], from: string, to: string, beforeRename?: () => void): boolean {
   const content = disk.read(from);
-  if (content !== undefined && !disk.exists(to)) {
-    disk.save(ownerOf(to), from);
+  const isFirst = content !== undefined && !disk.exists(to);
+  if (isFirst) {
+    beforeRename?.();
     disk.save(to, content);
   }
   disk.remove(from);
-  // Report success if `from` is the file that became `to`, whether this call committed it or an
-  // earlier copy of a retransmitted request did.
-  return disk.exists(to) && disk.read(ownerOf(to)) === from;
-}
-
-/** Returns the name of the file that records which temporary file was committed as `name`. */
-function ownerOf(name: string): string {
-  return `${name}.from`;
+  return isFirst;
 }
 
 function contentToString(content: string | Uint8Array | undefined): string | undefined {
