@@ -36,5 +36,12 @@ export interface AnnotatedHistory<I, O> {
    * The numbers of operations and keys in the whole file. Set only if the parser checked keys while
    * it read the file, and omitted the linearizable ones from `history`.
    */
-  readonly size?: { readonly operations: number; readonly partitions: number };
+  readonly size?: {
+    readonly operations: number;
+    readonly partitions: number;
+    /** The number of operations that never returned. */
+    readonly pending: number;
+    /** The number of puts that returned ErrMaybe. */
+    readonly uncertain: number;
+  };
 }

@@ -68,7 +68,7 @@ describe("Jepsen's etcd log", () => {
     );
     expect(parseHistory(text, 'jepsen', casRegisterModel)).toEqual([
       { clientId: 0, input: { op: 'write', value: 1 }, call: 1, metadata: { line: 1 } },
-      { clientId: 1, input: { op: 'read' }, call: 2, output: {}, return: 6, metadata: { line: 2 } },
+      { clientId: 1, input: { op: 'read' }, call: 2, metadata: { line: 2 } },
       { clientId: 3, input: { op: 'cas', from: 1, to: 2 }, call: 4, metadata: { line: 4 } },
     ]);
   });

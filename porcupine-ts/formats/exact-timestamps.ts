@@ -124,6 +124,6 @@ function toOffsets(
 function parseDecimal(literal: string): Decimal {
   const time = parseIsoTime(literal);
   if (time !== undefined) return time;
-  const [, whole, fraction = '', power = '0'] = /^(-?\d+)(?:\.(\d+))?(?:e(.+))?$/.exec(literal)!;
+  const [, whole, fraction = '', power = '0'] = /^(-?\d+)(?:\.(\d+))?(?:e(.+))?$/i.exec(literal)!;
   return { digits: BigInt(whole! + fraction), exponent: Number(power) - fraction.length };
 }

@@ -1,5 +1,6 @@
 import type { Annotation } from '../annotation.ts';
 import { HistoryError } from '../history/history-error.ts';
+import { builtInOf } from '../model/built-in.ts';
 import type { AnyModel } from '../model/model.ts';
 import { queueModel } from '../models/queue.ts';
 import type { AnnotatedHistory, HistoryWarning } from './annotated-history.ts';
@@ -90,15 +91,23 @@ export function parseJepsenHistory(
   warnings.push(...timeWarnings(operations));
   const [nil] = operations.filter((one) => zeroNilRead(model, one));
   if (nil !== undefined) warnings.push({ line: events[nil.return! - 1]!.line, message: NIL_READ });
-  const failed = ofClients.find(({ type, error }) => type === 'ok' && failureIn({ error }, {}));
-  if (failed !== undefined) {
-    const message =
-      `this event reports the failure ${textOf(failed.error)}, but counts as :ok. ` +
-      'Write :fail if it had no effect, and :info if its outcome is unknown';
-    warnings.push({ line: failed.line, message });
-  }
+  warnings.push(...failureWarnings(ofClients, model));
   const history = model === queueModel ? expandDrains(operations, warnings) : operations;
   return { history, annotations, failed: pairing.failed, warnings };
+}
+
+/**
+ * Warns of the first `:ok` event that reports a failure.
+ * @throws HistoryError if a built-in model would count such an event as a write
+ */
+function failureWarnings(events: readonly JepsenEvent[], model: AnyModel): HistoryWarning[] {
+  const failed = events.filter(({ type, error }) => type === 'ok' && failureIn({ error }, {}));
+  const describe = ({ error }: JepsenEvent): string =>
+    `this :ok event reports the failure ${textOf(error)}. Remove the error if the operation took ` +
+    'effect, write :fail if it did not, and :info if it may have';
+  const write = builtInOf(model) && failed.find(({ name }) => name !== 'read' && name !== 'get');
+  if (write !== undefined) throw new HistoryError(describe(write), { line: write.line });
+  return failed.slice(0, 1).map((event) => ({ line: event.line, message: describe(event) }));
 }
 
 /**
@@ -219,7 +228,7 @@ class Recorder {
     else if (isEtcdResult && name === 'cas' && value !== TIMED_OUT) {
       pairing.return(event, { ok: false });
       this.failedComparisonLine ??= line;
-    } else if (isEtcdResult && name === 'read' && value === TIMED_OUT) pairing.return(event, {});
+    } else if (isEtcdResult && name === 'read' && value === TIMED_OUT) pairing.abandon(event);
     else pairing.discard(event);
   }
 }

@@ -4,8 +4,8 @@ import { findTrailingComma, parseJsonExactly, parseLongFractions } from './exact
 import { parseIsoTime } from './iso-time.ts';
 import type { NumberedLine } from './lines.ts';
 
-/** Matches the literal of a timestamp that has too many digits for a double. */
-const LONG_TIMESTAMP = /^(?=.{16,100}$)-?\d+(?:\.\d+)?$/;
+/** Matches a number such as `0.25` or `5e-05`. A longer exponent is beyond any double. */
+const DECIMAL = /^-?\d+(?:\.\d+)?(?:e[+-]?\d{1,3})?$/i;
 
 /**
  * The start and end timestamps as they are written in the file. A field is unset if a double holds
@@ -107,8 +107,14 @@ export function fieldsNote(line: JsonLine | undefined): string {
   return names.length === 0 ? '' : `. The line has the fields ${shownNames(names)}`;
 }
 
+/** Returns true for a string that has only a decimal number, with or without an exponent. */
+export function isDecimal(value: unknown): value is string {
+  return typeof value === 'string' && DECIMAL.test(value);
+}
+
+/** Returns true for the literal of a timestamp that may have too many digits for a double. */
 function isLongTimestamp(value: unknown): value is string {
-  return typeof value === 'string' && LONG_TIMESTAMP.test(value);
+  return isDecimal(value) && value.length >= 16 && value.length <= 100;
 }
 
 /**

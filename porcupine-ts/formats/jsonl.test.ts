@@ -137,9 +137,6 @@ describe('flat key/value lines', () => {
       { input: { op: 'cas', from: 1, to: 2 }, output: { ok: true } },
       { input: { op: 'read' }, output: { value: 2 } },
     ]);
-    expect(() => parseJsonl(file({ ...cas, output: { error: 'timeout' } }), register)).toThrow(
-      /line 1: output.ok: .* If it had no effect/,
-    );
   });
 
   test('become versioned operations', () => {

@@ -23,8 +23,9 @@ import { LineOrder } from './line-order.ts';
 import { type Lines, type NumberedLine, numberedLines } from './lines.ts';
 import { codeOf, failureIn, FILE_ADVICE } from '../reading/reported-failure.ts';
 import { builtInOf } from '../model/built-in.ts';
-import { isRecord, type Shapes } from '../model/shape.ts';
+import { isRecord, type OperationShape, type Shapes } from '../model/shape.ts';
 import { timeWarnings } from './time-warnings.ts';
+import { WriteOutcomes } from './write-outcomes.ts';
 
 /** The version of the history file format that is read and written. */
 export const HISTORY_FORMAT_VERSION = 1;
@@ -74,6 +75,7 @@ export class LineReader {
   readonly annotations: Annotation[] = [];
   readonly timestamps: ExactTimestamps = new ExactTimestamps();
   readonly flatLines: FlatLines;
+  readonly writes: WriteOutcomes = new WriteOutcomes();
   private readonly model: AnyModel;
   private readonly adapt: LineAdapter | undefined;
   private readonly shapes: Shapes | undefined;
@@ -125,19 +127,29 @@ export class LineReader {
     this.startsGeneral ??= isGeneral;
     if (this.startsGeneral && !isGeneral) this.flatLines.noteUnreadFields(line);
     const read = isGeneral ? readHistoryLine(line) : this.flatLines.read(line);
-    const { input, output, metadata, return: end } = read.operation;
-    const used = this.shapes?.[(input as { op: string } | null)?.op ?? '']?.output;
-    if (used === undefined || end === undefined || !read.counts) return read;
-    // The operation lacks the fields next to the output, and may lack some of those in it.
-    for (const fields of [line.fields['output'], line.fields]) {
-      const reportedFailure = failureIn(fields, fields === line.fields ? NOT_FAILURES : used);
-      if (reportedFailure === undefined) continue;
-      const code = codeOf(reportedFailure);
-      if (Object.keys(used).some((name) => Reflect.get(Object(output), name) === code)) continue;
-      Object.assign(metadata as object, { reportedFailure });
-      break;
-    }
+    const { operation } = read;
+    const shape = this.shapes?.[(operation.input as { op: string } | null)?.op ?? ''];
+    if (shape === undefined || operation.return === undefined || !read.counts) return read;
+    const isWrite = this.mayHaveWritten(operation);
+    const reportedFailure = failureOf(line, operation.output, shape.output, isWrite);
+    if (!isWrite) {
+      if (reportedFailure !== undefined)
+        Object.assign(operation.metadata as object, { reportedFailure });
+    } else if (reportedFailure !== undefined) {
+      // A history that a run has saved must always open.
+      return this.writes.failedWrite(line, operation, reportedFailure, !this.isOfRun);
+    } else if (!this.isOfRun) this.writes.noteWrite(line, shape);
     return read;
+  }
+
+  /** Returns false if the model takes an operation as a read, or as rejected or uncertain. */
+  private mayHaveWritten({ input, output }: Operation<unknown, unknown>): boolean {
+    const result = isRecord(output) ? output : {};
+    if (result['err'] === 'ErrMaybe' && this.model.name.startsWith('versioned-kv')) return false;
+    // An invalid input is reported later. Of the built-in models, only transactions can trip on it.
+    const isMalformed =
+      inputOf({ input })['op'] === 'txn' && this.model.validate?.(input, undefined);
+    return !isMalformed && builtInOf(this.model)!.model.isReadOnly?.(input, result) !== true;
   }
 
   /**
@@ -166,6 +178,7 @@ export class LineReader {
     const isFailed = (each: Operation<unknown, unknown>): boolean => failedLines.has(lineOf(each));
     const warnings = [
       ...(rebased ? [rebased.warning] : []),
+      ...this.writes.finish(operations),
       ...this.flatLines.finish(),
       ...(this.firstNilLine === undefined ? [] : [{ line: this.firstNilLine, message: NIL_READ }]),
       ...timeWarnings(operations),
@@ -178,6 +191,26 @@ export class LineReader {
       ...(warnings.length > 0 && { warnings }),
     };
   }
+}
+
+/** Returns the part of a line that reports a failure for which the model has no result. */
+function failureOf(
+  line: JsonLine,
+  output: unknown,
+  used: OperationShape['output'],
+  isWrite: boolean,
+): unknown {
+  // A logger writes its level, which is no outcome, into `type`.
+  const usual = line.fields['type'] === 'info' ? { ...NOT_FAILURES, type: true } : NOT_FAILURES;
+  // The operation lacks the fields next to the output, and may lack some of those in it.
+  for (const fields of [line.fields['output'], line.fields]) {
+    const failure = failureIn(fields, fields === line.fields ? usual : isWrite ? {} : used);
+    if (failure === undefined) continue;
+    const code = codeOf(failure);
+    if (!Object.keys(used).some((name) => Reflect.get(Object(output), name) === code))
+      return failure;
+  }
+  return undefined;
 }
 
 /** Warns of the ignored arguments that could be the key of general operations without one. */
@@ -195,7 +228,7 @@ function keyWarnings(
   );
 }
 
-function inputOf({ input }: Operation<unknown, unknown>): Readonly<Record<string, unknown>> {
+function inputOf({ input }: { readonly input: unknown }): Readonly<Record<string, unknown>> {
   return isRecord(input) ? input : {};
 }
 

@@ -98,14 +98,14 @@ function registersOf(chunks: readonly string[], model: AnyModel): PlainStore {
       const parsed = parseAnnotatedJsonl(chunks, model, (line, read) => {
         const fields: Fields = line.fields;
         if (typeof fields['key'] === 'number') fields['key'] = String(fields['key']);
-        const { operation } = read();
+        const { operation, counts } = read();
         const { reportedFailure } = operation.metadata as HistoryLineMetadata;
         const name = line.has('key') ? undefined : unknownField(fields);
         if (name !== undefined && !STATUS_FIELD.test(name)) ignored ??= { line: line.number, name };
-        if (reportedFailure === undefined) return { operation, counts: true };
+        if (reportedFailure === undefined) return { operation, counts };
         if (fields['op'] === 'read')
           setAside.add(line.number, errorIn(reportedFailure), fields['key']);
-        const message = 'an operation that reports a failure may or may not have taken effect';
+        const message = 'an operation that reports a failure counts as pending';
         if (warnings.length === 1) warnings.push({ line: line.number, message });
         return { operation: { ...operation, output: undefined, return: undefined }, counts: true };
       });

@@ -13,8 +13,8 @@ import { EventTimes } from './time-warnings.ts';
  * Parses a `versioned-kv` history like `parseAnnotatedHistory`, and checks it key by key. Only one
  * key's operations exist as objects at a time, which halves the time and memory for a large file.
  * The result's `history` holds the operations of the first key that fails the check, and is empty
- * if all keys pass. If the file's IDs or timestamps need further validation, no operation
- * returned, or a warning is possible, no key is checked, and `history` holds all operations.
+ * if all keys pass. If the file's IDs or timestamps need further validation, no outcome
+ * is known, or a warning is possible, no key is checked, and `history` holds all operations.
  *
  * @param passes - returns true if one key's operations are linearizable
  * @throws HistoryError with the number of the first invalid line
@@ -34,12 +34,12 @@ export function siftJsonl(
   const times = new EventTimes();
   const shapes = new LineShapes();
   const reader = new LineReader(versionedKvModel);
-  let hasReturn = false;
+  let [pending, uncertain] = [0, 0];
   let mayWarn = false;
   for (const line of numberedLines(text)) {
     const known = shapes.read(line);
     if (known !== undefined) {
-      hasReturn ||= known.return !== undefined;
+      if (known.err === 'ErrMaybe') uncertain++;
       order.follow(known.id, known.clientId, known.call, known.return);
       keyOf(known.key).add(known);
       continue;
@@ -49,7 +49,8 @@ export function siftJsonl(
     const operation = read.operation as VersionedKvOperation;
     const learned = shapes.learn(line, operation);
     const isCompleted = read.counts && operation.return !== undefined;
-    hasReturn ||= isCompleted;
+    if (operation.return === undefined && read.counts) pending++;
+    else if (operation.output?.err === 'ErrMaybe') uncertain++;
     mayWarn ||= isCompleted && operation.output === undefined;
     mayWarn ||= (operation.metadata as HistoryLineMetadata).reportedFailure !== undefined;
     times.add(operation);
@@ -63,12 +64,13 @@ export function siftJsonl(
   const { annotations } = reader;
   const whole = (): VersionedKvOperation[] =>
     inLineOrder([...keys.values()].flatMap((key) => key.operations()));
-  if (!hasReturn || mayWarn || order.hasTies || !order.isUsual || reader.timestamps.isNeeded) {
+  mayWarn ||= reader.writes.hasFindings || pending + uncertain === operations;
+  if (mayWarn || order.hasTies || !order.isUsual || reader.timestamps.isNeeded) {
     const all = inLineOrder([...whole(), ...failed]);
-    return { ...reader.finish(all, failed, order), size: { operations, partitions: keys.size } };
+    return reader.finish(all, failed, order);
   }
   const warnings = [...reader.flatLines.finish(), ...times.warnings()];
-  const size = { operations, partitions: keys.size };
+  const size = { operations, partitions: keys.size, pending, uncertain };
   const result = { failed, annotations, whole, size, ...(warnings.length > 0 && { warnings }) };
   for (const key of keys.values()) {
     if (key.isLinearizable()) continue;

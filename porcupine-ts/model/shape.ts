@@ -89,6 +89,8 @@ export interface NeededResult {
   readonly absent?: unknown;
   /** True if the model's `step` rejects an output without `field`. By default it accepts that. */
   readonly isStrict?: boolean;
+  /** True for the result of a write, such as the `ok` of a `cas`. Default: the operation reads. */
+  readonly isOfWrite?: boolean;
   /** Returns false if this input needs no result after all. */
   isNeeded?(input: unknown): boolean;
   /** Returns false if the value of `field` covers only a part of this input. */

@@ -21,7 +21,7 @@ const SHAPES = withKey({
   cas: {
     input: { from: SCALAR, to: SCALAR },
     output: { ok: FLAG },
-    result: { field: 'ok', bare: FLAG },
+    result: { field: 'ok', bare: FLAG, isOfWrite: true },
   },
 });
 

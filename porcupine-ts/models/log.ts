@@ -41,7 +41,11 @@ export interface LogOptions {
 }
 
 const SHAPES = withKey({
-  append: { input: { value: ELEMENT }, output: { index: COUNT }, result: { field: 'index' } },
+  append: {
+    input: { value: ELEMENT },
+    output: { index: COUNT },
+    result: { field: 'index', isOfWrite: true },
+  },
   get: { input: { index: COUNT }, output: { value: orNull(ELEMENT) }, result: VALUE_RESULT },
   read: { input: {}, output: { values: ELEMENTS }, result: LIST_RESULT },
 });

@@ -22,7 +22,11 @@ export interface WriteOnceOutput {
 
 const SHAPES = withKey({
   read: { input: {}, output: { value: orNull(ELEMENT) }, result: VALUE_RESULT },
-  write: { input: { value: ELEMENT }, output: { ok: FLAG }, result: { field: 'ok' } },
+  write: {
+    input: { value: ELEMENT },
+    output: { ok: FLAG },
+    result: { field: 'ok', isOfWrite: true },
+  },
 });
 
 /** Models write-once registers, in which the first write decides the value, as in consensus. */

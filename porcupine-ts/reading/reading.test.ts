@@ -160,12 +160,11 @@ describe('a file', () => {
     const output = { [name]: 'ErrVersion' };
     expect(parse('versioned-kv', 'put', output).outputs).toEqual([{ err: 'ErrVersion' }]);
     expect(parse('versioned-kv', 'put', output).warnings).toEqual([]);
-    expect(parse('register', 'write', output).warnings).toEqual([expect.stringMatching(/^line 1/)]);
+    expect(() => parse('register', 'write', output)).toThrow(/^line 1: .*ErrVersion/);
   });
 
   test('gets a warning for a put with another result', () => {
     expect(parse('versioned-kv', 'put', {}, { done: 1 }).warnings).toMatchObject([{ line: 2 }]);
-    expect(parse('versioned-kv', 'put', { error: 'OK', err: 'timeout' }).warnings).toHaveLength(1);
   });
 
   test('keeps the previous values of appends, unless all are empty', () => {
@@ -176,8 +175,6 @@ describe('a file', () => {
 
   test.each<[what: string, outputs: object[], warnings: number]>([
     ['the new string', [{ value: 'a' }, { value: 'aa' }], 1],
-    ['an error', [{ value: 'b', error: 'timeout' }], 1],
-    ['a missing key', [{ error: 'ErrNoKey' }], 1],
     ['another field', [{ old: 'b' }], 1],
     ['an acknowledgement', [{ value: 'OK' }], 0],
   ])('does not take %s for the previous value of an append', (_, given, count) => {

@@ -25,6 +25,16 @@ export interface UncheckedResults {
   readonly first: UnreadResult;
 }
 
+/** Says how much of a history a check can cover. */
+export interface Coverage {
+  /** The number of completed operations that could have contradicted the model. */
+  readonly checked: number;
+  /** The first completed read that has no result and reports no failure. */
+  readonly unread: UnreadResult | undefined;
+  /** The index of the first completed operation without a key, if others have one. */
+  readonly keyless: number | undefined;
+}
+
 /** The `kind` of a violation that consists of one result whose form the model rejects. */
 export const MALFORMED = 'a malformed result';
 
@@ -42,7 +52,8 @@ export function describeMalformed(clientId: string | number, result: UnreadResul
   return `client ${clientId} got a malformed result: ${describeUnread(result)}`;
 }
 
-function describeUnread({ input, output, expected }: UnreadResult): string {
+/** Shows an operation's result next to the form that the model expects. */
+export function describeUnread({ input, output, expected }: UnreadResult): string {
   return `${shown(input)} returned ${shown(output)}, but the model expects ${expected}`;
 }
 

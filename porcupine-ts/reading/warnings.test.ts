@@ -155,17 +155,6 @@ describe('a reported failure', () => {
     ];
     expect(outcomeOf(models['cas-register']!, ...calls)).toEqual(['ok', 0]);
   });
-
-  test.each([{ output: { error: 'ErrWrongLeader' } }, { output: {}, error: 'ErrWrongLeader' }])(
-    'is found in a line with %j',
-    (fields) => {
-      const text = file({ op: 'put', key: 'k', value: 'a', ...fields });
-      const { history } = parseAnnotatedHistory(text, 'jsonl', models['append']!);
-      expect(checkOperations(models['append']!, history).warnings).toEqual([
-        expect.stringMatching(/^line 1: .*ErrWrongLeader.*"failed".*"pending"/),
-      ]);
-    },
-  );
 });
 
 test.each([

@@ -22,8 +22,11 @@ import { judgeHistory } from './judge-history.ts';
 const SEEDS = 2;
 const VERDICTS = { ok: 'pass', illegal: 'violation', unknown: 'unknown' };
 
-/** The layout whose valid files may be undecided, because `"pending": 1` may be a counter. */
-const AMBIGUOUS = 'a flag as a number';
+/**
+ * The layouts whose valid files may be undecided, because `"pending": 1` may be a counter, and an
+ * omitted value may be a lost result.
+ */
+const AMBIGUOUS = new Set(['a flag as a number', 'omitted empty values']);
 
 /** Checks a file as the command and its page do, and compares the library and the matchers. */
 function check(text: string): { verdict: string; isWarned: boolean } {
@@ -34,19 +37,21 @@ function check(text: string): { verdict: string; isWarned: boolean } {
     failed = [],
     warnings = [],
   } = readHistoryFile(openRecorded(text), reading);
-  const { verdict } = checkHistory({
+  const { verdict, gap } = checkHistory({
     model,
     history,
     failed,
     algorithm: 'auto',
     limits: () => ({}),
   });
+  // The library reports a read without a result in `unchecked`, and not in its verdict.
+  const ofLibrary = gap === undefined ? verdict : 'pass';
   const parsed = parseHistory(text, 'jsonl', registerModel);
   expect(VERDICTS[checkOperations(registerModel, parsed).verdict], `the file\n${text}`).toBe(
-    verdict,
+    ofLibrary,
   );
   const { isLinearizable, isInconclusive = false } = judgeHistory(parsed, registerModel);
-  expect([isLinearizable, isInconclusive]).toEqual([verdict === 'pass', verdict === 'unknown']);
+  expect([isLinearizable, isInconclusive]).toEqual([ofLibrary === 'pass', ofLibrary === 'unknown']);
   const doubts = doubtsIn(warnings);
   expect(doubts.filter(({ line }) => line === undefined)).toEqual([]);
   return { verdict, isWarned: doubts.length > 0 };
@@ -63,7 +68,7 @@ test.each(Object.keys(LAYOUTS))('a file with %s gets no wrong verdict', (name) =
         verdicts.add(verdict);
         const allowed =
           defect === 'none'
-            ? ['pass', name === AMBIGUOUS && 'unknown']
+            ? ['pass', AMBIGUOUS.has(name) && 'unknown']
             : ['violation', 'unknown', isWarned && 'pass'];
         expect(allowed, `${defect}\n${text}`).toContain(verdict);
       }

@@ -110,9 +110,12 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
     ...initialized,
     history: opened(initialized.history, asked),
     failed,
-    whole: size && { ...size, build: () => opened(whole(), asked) },
+    whole: size && {
+      ...size,
+      pending: size.pending + (isClosedFor(asked) ? 0 : (ofRun?.pending.length ?? size.uncertain)),
+      build: () => opened(whole(), asked),
+    },
     level,
-    isOfRun: ofRun !== undefined,
     algorithm,
     limits: () => limits.remaining(),
   });

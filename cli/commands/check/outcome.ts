@@ -18,6 +18,7 @@ import {
   describeReading,
   describeStrongestLevel,
   describeUnknown,
+  describeVacuity,
   describeWarning,
   doubtsIn,
   duplicateWarnings,
@@ -42,9 +43,11 @@ const UNDECIDED = 'not shown to be ';
 export function outcomeText(outcome: HistoryOutcome, warnings: readonly HistoryWarning[]): string {
   const unknown = describeUnknown(outcome);
   const ambiguity = describeAmbiguity(outcome);
+  const isEmpty = outcome.result.operations + outcome.failed === 0;
   const sections = [
     [
       headline(outcome),
+      ...paragraph(isEmpty ? undefined : describeVacuity(outcome)),
       ...paragraph(unknown && `${unknown}; this is not a pass`),
       ...paragraph(describeBottleneck(outcome)),
       ...paragraph(unknown && ambiguity),
@@ -67,23 +70,20 @@ export function outcomeText(outcome: HistoryOutcome, warnings: readonly HistoryW
     .join('\n\n');
 }
 
-function headline({ model, requested, verdict, result, levels }: HistoryOutcome): string {
-  const { operations, partitions, unchecked } = result;
-  if (verdict === 'vacuous') {
-    const known = unchecked ? 'result that the model can check' : 'operation with a known outcome';
-    const lacking = operations === 0 ? 'operations to check' : known;
-    return `${verdictText(verdict)}  the history has no ${lacking}`;
-  }
-  const gap = unchecked ? ` (${counted(unchecked.count, 'result')} not checked)` : '';
-  if (requested !== 'linearizable') {
-    const count = counted(operations, isTransactional(model) ? 'transaction' : 'operation');
-    const prefix = { ok: '', illegal: 'not ', unknown: UNDECIDED }[levels!.verdict];
-    return `${verdictText(verdict)}  ${count}${gap}, model ${model.name}: ${prefix}${requested}`;
-  }
-  const keys = partitions > 1 ? ` on ${partitions} keys` : '';
+function headline(outcome: HistoryOutcome): string {
+  const { model, requested, verdict, pending, failed } = outcome;
+  const { operations, partitions, unchecked } = outcome.result;
+  if (operations + failed === 0) return `${verdictText(verdict)}  ${describeVacuity(outcome)}`;
+  const count = counted(operations, isTransactional(model) ? 'transaction' : 'operation');
+  const keys = requested === 'linearizable' && partitions > 1 ? ` on ${partitions} keys` : '';
+  const details = [
+    ...(pending > 0 ? [`${pending} pending`] : []),
+    ...(failed > 0 ? [`${failed} more failed`] : []),
+    ...(unchecked ? [`${counted(unchecked.count, 'result')} not checked`] : []),
+  ];
+  const size = count + keys + (details.length > 0 ? ` (${details.join(', ')})` : '');
   const prefix = verdict === 'pass' ? '' : verdict === 'violation' ? 'not ' : UNDECIDED;
-  const counts = counted(operations, 'operation') + keys + gap;
-  return `${verdictText(verdict)}  ${counts}, model ${model.name}: ${prefix}${requested}`;
+  return `${verdictText(verdict)}  ${size}, model ${model.name}: ${prefix}${requested}`;
 }
 
 /** Explains why the history is not linearizable, unless a weaker level was requested. */
@@ -152,21 +152,27 @@ export function outcomeJson(
   const violation = isLinearizability || isTransactional(model) ? result.violation : undefined;
   const minimal = isLinearizability ? outcome.minimal : undefined;
   const cause = violation ?? (verdict === 'violation' ? levels?.anomalies[0] : undefined);
+  const undecided = outcome.gap === undefined ? (levels?.reason ?? result.reason) : 'incomplete';
   return {
     format: 1,
     file,
     model: model.name,
     verdict,
     operations: result.operations,
+    pending: outcome.pending,
+    failed: outcome.failed,
     unchecked: result.unchecked && {
       ...result.unchecked,
       first: described(result.unchecked.first.index),
     },
     partitions: result.partitions,
     steps: result.steps,
-    undecided: verdict === 'unknown' ? (levels?.reason ?? result.reason) : undefined,
+    undecided: verdict === 'unknown' ? undecided : undefined,
     kind: cause?.kind,
-    reason: verdict === 'unknown' ? describeAmbiguity(outcome) : cause?.reason,
+    reason:
+      verdict === 'unknown'
+        ? describeAmbiguity(outcome)
+        : (describeVacuity(outcome) ?? cause?.reason),
     partition: violation?.partition,
     culprit: violation && described(violation.index),
     involved: violation?.operations.map(described),

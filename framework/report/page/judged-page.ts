@@ -15,6 +15,7 @@ import {
   describeReading,
   describeStrongestLevel,
   describeUnknown,
+  describeVacuity,
   describeWarning,
   doubtsIn,
   uncheckedWarnings,
@@ -111,6 +112,7 @@ function remarksOf(
   const { verdict, requested, model } = judged;
   const warnings = doubtsIn(judged.warnings);
   const remarks = [
+    describeVacuity(judged),
     describeAmbiguity(judged),
     describeReading(judged.warnings),
     ...warnings.slice(0, MAX_WARNINGS).map((one) => `warning: ${describeWarning(one)}`),

@@ -61,7 +61,7 @@ export const SHAPES: Readonly<Record<string, OperationShape>> = {
   put: {
     input: { key: TEXT, value: TEXT, version: COUNT },
     output: { err: PUT_ERROR },
-    result: { field: 'err', bare: PUT_ERROR, isStrict: true },
+    result: { field: 'err', bare: PUT_ERROR, isStrict: true, isOfWrite: true },
   },
 };
 

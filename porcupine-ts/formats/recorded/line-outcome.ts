@@ -8,19 +8,21 @@ import { type Entry, type GuessedFile, signsOf } from './outcome-signs.ts';
 import {
   flagNamed,
   flagOf,
+  isRejection,
+  isTrueSuccess,
+  MEANINGS,
   type Outcome,
   outcomeIn,
   outcomeOfPut,
   outcomeOfWord,
   saysKeyIsMissing,
   SUCCESS_FLAG,
+  unclearProblem,
 } from './outcomes.ts';
-import type { Fields, Line, Row } from './survey.ts';
+import type { Line, Row } from './survey.ts';
 
 /** The return times that a recorder leaves in an operation that never returned. */
 const UNSET = new Set<unknown>([0, -1, '0001-01-01T00:00:00Z']);
-
-const MEANINGS = { failed: 'no effect', pending: 'pending', absent: 'an absent key' };
 
 /** The facts about a whole file on which the outcomes of its lines depend. */
 export interface RecordedFile extends GuessedFile {
@@ -37,7 +39,6 @@ export interface RecordedFile extends GuessedFile {
  */
 export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boolean): Outcome {
   const { survey, store, isForeign, readings } = file;
-  const { fields } = row;
   const { outcome: outcomeName } = survey.mapping;
   const found = new Map<Outcome, string>();
   const note = (text: string, outcome: Outcome | undefined): void => {
@@ -52,7 +53,7 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   };
   const { output, return: end } = line;
   const nested = isRecord(output) && store !== undefined ? output : {};
-  const outer = [...file.flags, ...ERROR_FIELDS].map((name): Entry => [name, fields[name]]);
+  const outer = [...file.flags, ...ERROR_FIELDS].map((name): Entry => [name, row.fields[name]]);
   const entries = [...outer, ...Object.entries(nested)];
   const isPut = store?.isPut(row) === true;
   const returnsFlag = store?.returnsFlag(line) === true;
@@ -60,11 +61,13 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
 
   const errors = entries.filter(isError);
   const { hasOutcome, flags: certain, isNever } = signsOf(file, row, line, entries);
-  const stated = hasOutcome ? fields[outcomeName!] : undefined;
-  const isStated = outcomeOfPut(stated) !== undefined || entries.some(isTrueSuccess);
-  const others = isLoose ? resultWords(store, row, line, isStated) : [];
+  const stated = hasOutcome ? row.fields[outcomeName!] : undefined;
+  const others = isLoose ? [nested[outcomeIn(nested)], store?.statusIn(line)] : [];
   const words = [stated, ...others].filter((word) => (word ?? '') !== '');
   for (const word of words) note(shown(word), meaningOf(word));
+  // The reader refuses a put with an unknown word as its result, unless the line confirms the put.
+  if (isPut && !returnsFlag && (found.has('ok') || entries.some(isTrueSuccess)))
+    line['success'] = true;
   for (const flag of flagsFor('pending', certain, file, line)) note(flag, 'pending');
   for (const [name, error] of errors) {
     const isFailed = found.has('failed');
@@ -73,6 +76,8 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
     if (isAbsent || guessMissingKey(file, row, line, [name, error])) {
       found.delete('failed');
       note(shown(error), 'absent');
+    } else if (isInterpreted && !found.has('ok') && isRejection(error)) {
+      note(shown(error), 'failed');
     } else if (isFailed ? NO_REPLY.test(String(error)) : isInterpreted && !found.has('absent')) {
       // An error may follow the effect, even if the recorder calls every error a failure.
       note(`an error in ${shown(name)}`, 'pending');
@@ -83,16 +88,13 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   if (found.has('pending')) return report('pending');
   if (found.has('failed') && store?.hasRejection(line, isForeign) !== true) return report('failed');
 
-  const unclear = words.filter((word) => meaningOf(word) === undefined).map(shown);
   // For a `cas` without another result, false means that the comparison has failed.
   const isExplained =
     end == null || found.has('absent') || !store || (returnsFlag && (output ?? '') === '');
-  for (const [name, value] of isExplained ? [] : isLoose && !returnsFlag ? entries : outer) {
-    if (!isFalseSuccess([name, value])) continue;
-    unclear.push(`${shown(name)}: ${shown(value)}`);
-    // If the file is accepted nevertheless, the reader has its own rule for this flag.
-    line[name] = fields[name];
-  }
+  const unclear = [
+    ...words.filter((word) => meaningOf(word) === undefined).map(shown),
+    ...falseFlags(isExplained ? [] : isLoose && !returnsFlag ? entries : outer, row, line),
+  ];
   if (unclear[0] !== undefined)
     survey.doubts.add(row.line, unclearProblem(unclear[0], outcomeName));
   // A recorder also leaves `found` false in a put, and in an operation that has failed.
@@ -101,25 +103,17 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
     entries.some(isFalseSuccess) ||
     errors.some(([, error]) => meaningOf(error) !== 'absent');
   if (!isPut && !hasFailed && end != null)
-    for (const flag of [...flagsFor('absent', entries, file, line), ...omittedFound(file, fields)])
+    for (const flag of [...flagsFor('absent', entries, file, line), ...omittedFound(file, row)])
       note(flag, 'absent');
   return found.has('absent') ? report('absent') : 'ok';
 }
 
-/**
- * Returns the words in a line's result that may report its outcome. A put's unknown word counts
- * only if the put has returned, and the line does not state its outcome elsewhere.
- */
-function resultWords(
-  store: RecordedFile['store'],
-  row: Row,
-  line: Line,
-  isStated: boolean,
-): unknown[] {
-  const nested = isRecord(line['output']) && store !== undefined ? line['output'] : {};
-  const inner = nested[outcomeIn(nested)];
-  const isOpen = line['return'] != null && !isStated && outcomeOfPut(inner) === undefined;
-  return [inner, store?.statusIn(line) ?? (isOpen ? store?.wordOfPut(row) : undefined)];
+/** Names the flags such as `"ok": false`. They stay in the line, in case the file is accepted. */
+function falseFlags(entries: readonly Entry[], { fields }: Row, line: Line): string[] {
+  return entries.filter(isFalseSuccess).map(([name, value]) => {
+    line[name] = fields[name];
+    return `${shown(name)}: ${shown(value)}`;
+  });
 }
 
 /** Records a weak guess if an error says that a read's key is missing. True in the second pass. */
@@ -144,14 +138,6 @@ function flagsFor(outcome: Outcome, entries: Entry[], file: RecordedFile, line: 
   return [];
 }
 
-function unclearProblem(text: string, outcomeName: string = 'outcome'): string {
-  return (
-    `${text} does not say whether the operation took effect. ` +
-    `Replace it with ${shown(outcomeName)}: "ok" if it did, "fail" if it did not, ` +
-    'or "unknown" if it may have'
-  );
-}
-
 /** Returns true if a line's return time is a placeholder for an operation that never returned. */
 function isUnset({ call, return: end }: Line): boolean {
   return UNSET.has(end) && !(Number(call) <= Number(end));
@@ -165,16 +151,12 @@ function isError([name, error]: Entry): boolean {
   return ERROR_FIELDS.includes(name) && failureIn({ error }, {}) !== undefined;
 }
 
-function isTrueSuccess([name, value]: Entry): boolean {
-  return SUCCESS_FLAG.test(name) && flagOf(value) === true;
-}
-
 function isFalseSuccess([name, value]: Entry): boolean {
   return SUCCESS_FLAG.test(name) && flagOf(value) === false;
 }
 
 /** Names each flag such as `found` that a line without a value lacks. Go can omit a false flag. */
-function omittedFound({ survey, flags }: RecordedFile, fields: Fields): string[] {
+function omittedFound({ survey, flags }: RecordedFile, { fields }: Row): string[] {
   const { value = 'value', output = 'output' } = survey.mapping;
   return flags.flatMap((name) => {
     const flag = flagNamed(name);

@@ -205,12 +205,6 @@ test.each<[string, string, string, string]>([
     '2: the field "out" was not read',
   ],
   [
-    'ok: false in a flat file',
-    flat(put('a'), put('b', { ok: false }), get('b')),
-    'ok',
-    '2: "ok": false does not say',
-  ],
-  [
     'two results in a flat file',
     flat(put('a'), get(undefined, { out: 1, output_val: 2, value: 'a' })),
     'ok',

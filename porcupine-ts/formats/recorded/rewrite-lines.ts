@@ -8,6 +8,7 @@ import type { HistoryWarning } from '../annotated-history.ts';
 import { possibleKeyWarnings, SetAsideReads } from '../file-warnings.ts';
 import { ERROR_FIELDS, unknownField } from '../flat-kv-line.ts';
 import { parseIsoTime } from '../iso-time.ts';
+import { isDecimal } from '../json-fields.ts';
 import { type Mapping, type Role, ROLES } from './field-names.ts';
 import type { Guesses, ResultGuess } from './guesses.ts';
 import { outcomeOf, type RecordedFile } from './line-outcome.ts';
@@ -25,7 +26,6 @@ import { isResultField, StoreOperations } from './store-operations.ts';
 import {
   type Fields,
   INPUT_ROLES,
-  isNumeric,
   type Line,
   Remarks,
   type Row,
@@ -159,6 +159,8 @@ export class LineRewriter implements RecordedFile {
     if (outcome === 'failed') this.failedLines.add(number);
     if (outcome === 'failed' || outcome === 'pending')
       return { ...line, return: undefined, output: undefined };
+    // The reader decides whether an unread result contradicts a put.
+    if (this.unread.includes('result') && this.store.isPut(row)) line['result'] = fields['result'];
     const flag = this.flags.find((name) => SUCCESS_FLAG.test(name) && fields[name] != null);
     const isConfirmed =
       this.isForeign && outcomeOfWord(fields[this.mapping.outcome ?? 'outcome']) === 'ok';
@@ -316,8 +318,8 @@ function hasBareOutput({ fields }: Row): boolean {
   return fields['return'] != null && fields['output'] !== undefined && !isRecord(fields['output']);
 }
 
-/** Converts a time that is a string of digits, unless a double would round it. */
+/** Converts a time that is a number in a string, unless a double would round it. */
 function timeOf(value: unknown): unknown {
   if (value === '') return undefined;
-  return isNumeric(value) && String(value).length < 16 ? Number(value) : value;
+  return isDecimal(value) && value.length < 16 ? Number(value) : value;
 }

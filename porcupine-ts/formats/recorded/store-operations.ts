@@ -8,7 +8,7 @@ import { failureIn } from '../../reading/reported-failure.ts';
 import { ERROR_FIELDS } from '../flat-kv-line.ts';
 import type { Mapping } from './field-names.ts';
 import type { ResultGuess } from './guesses.ts';
-import { flagOf, isNothing, outcomeOfPut, outcomeOfWord } from './outcomes.ts';
+import { flagOf, outcomeOfWord } from './outcomes.ts';
 import {
   type Fields,
   isNumeric,
@@ -73,8 +73,6 @@ export class StoreOperations {
   private readonly readsInline: boolean;
   /** The results of the writes, which show the placeholder if a recorder writes every field. */
   private readonly writeResults: ReadonlySet<unknown>;
-  /** The field of the results, if some put has a word for success there. */
-  private readonly acknowledgedIn: string | undefined;
   /** True if some read has a `value` that is not empty. */
   private readonly readsHaveValues: boolean;
   /** True if some read has a value in either field. */
@@ -145,7 +143,6 @@ export class StoreOperations {
         (row) => Boolean(row.fields[value]) || (row.fields[value] === 0 && isAcknowledged(row)),
       );
     this.writeResults = new Set(writes.map(({ fields }) => valueIn(fields[output])));
-    this.acknowledgedIn = this.acknowledgingField(writes, output);
     this.readsHaveValues = reads.some(({ fields }) => Boolean(fields[value]));
     this.readsHaveResults =
       this.readsHaveValues ||
@@ -202,23 +199,6 @@ export class StoreOperations {
     const result = valueIn(line['output']);
     const mayBeStatus = this.isPlain || this.isVersioned;
     return mayBeStatus && !this.returnsFlag(line) && this.isStatus(result) ? result : undefined;
-  }
-
-  /** Returns the word that a put has as its result, if other puts report their success there. */
-  wordOfPut(row: Row): string | undefined {
-    return this.acknowledgedIn === undefined ? undefined : this.wordIn(row, this.acknowledgedIn);
-  }
-
-  private acknowledgingField(writes: readonly Row[], output: string): string | undefined {
-    const isAcknowledged = (row: Row): boolean => outcomeOfPut(this.wordIn(row, output)) === 'ok';
-    return this.isPlain && writes.some(isAcknowledged) ? output : undefined;
-  }
-
-  /** A number or a stored value may be a put's version or the value that it has replaced. */
-  private wordIn({ fields }: Row, output: string): string | undefined {
-    const result = valueIn(fields[output]);
-    if (!PUTS.includes(plainName(fields[this.op])) || typeof result !== 'string') return undefined;
-    return isNumeric(result) || isNothing(result) || this.written.has(result) ? undefined : result;
   }
 
   /** Returns true if the model expects true or false as the result of a line's operation. */

@@ -63,7 +63,6 @@ function checkToPage({
     failed,
     algorithm,
     limits,
-    isOfRun: ofRun !== undefined,
     level: level || undefined,
   });
   const file = 'pasted history';
