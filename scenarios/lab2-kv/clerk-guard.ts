@@ -169,7 +169,7 @@ export class ClerkGuard {
     const holds = (isAnswered || hasGivenUp) && !REDIRECTS.has(err);
     this.t.expect('a clerk returns only after a server has sent a result', holds, () => ({
       kind: `a ${op} returns without a result`,
-      subject: { node: id, key },
+      subject: { node: id, key, judgedResult: [op, String(err)] },
       message:
         `${id}'s ${op} of "${key}" returned ${String(err)} after ${attempts.length} ` +
         `${attempts.length === 1 ? 'request' : 'requests'}, ` +
@@ -186,18 +186,19 @@ export class ClerkGuard {
     const deniesDone = outcome !== 'OK' && own.some(({ reply }) => reply?.err === 'OK');
     const doubtsRefusal =
       outcome === 'ErrMaybe' && attempts.length === 1 && REJECTIONS.has(own[0]?.reply?.err);
+    const subject = { node: env.id, key, value, judgedResult: ['put', outcome] };
     t.expect('a clerk returns the result that the server sent', !deniesDone && !doubtsRefusal, () =>
       deniesDone
         ? {
             kind: `${env.id} was told that its put of ${key} is done, and says ${outcome}`,
-            subject: { node: env.id, key, value },
+            subject,
             message:
               `the server replied OK to ${env.id}'s put of ${key}, but the clerk ` +
               `returned ${outcome}`,
           }
         : {
             kind: `${env.id} has sent its put of ${key} once, was refused, and says ErrMaybe`,
-            subject: { node: env.id, key, value },
+            subject,
             message:
               `${env.id} sent its put of ${key} only once and the server rejected it, but the ` +
               'clerk returned ErrMaybe',
@@ -246,7 +247,7 @@ export class ClerkGuard {
       const fate = open?.reply === undefined ? 'got no reply' : 'got a reply with isMaybe: true';
       return {
         kind: isSent ? `${outcome} after an attempt with an unknown outcome` : 'an invented result',
-        subject: { node: id, key, value },
+        subject: { node: id, key, value, judgedResult: ['put', outcome] },
         message: isSent
           ? `${returned}, but its attempt at ${open?.server} ${fate}, so the clerk cannot know ` +
             'that the put will not take effect'

@@ -13,8 +13,17 @@ const TAGS: ReadonlySet<string> = new Set(['op', 'type', 'kind', 'err', 'status'
 /**
  * The names that have a fixed meaning in a subject. In `exitEvent`, its node has exited. With a
  * `layer`, the failure is in that layer, even if the one below has data of the same names.
+ * `judgedResult` has the name and the result of an operation that a check has stopped as it
+ * returned, so that the history lacks its result.
  */
-const RESERVED: ReadonlySet<string> = new Set(['node', 'field', 'event', 'exitEvent', 'layer']);
+const RESERVED: ReadonlySet<string> = new Set([
+  'node',
+  'field',
+  'event',
+  'exitEvent',
+  'layer',
+  'judgedResult',
+]);
 
 /** A subject is stored with each failed run of a sweep, so its size is limited. */
 const ENTRIES_MAX = 24;
