@@ -1,7 +1,6 @@
 /** Tests the built page in Chromium. The tests share one tab, and run in order. */
-import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -14,16 +13,16 @@ import type { RunResult } from '../../framework/harness/judge/result.ts';
 import { Target } from '../../framework/harness/load/node-target.ts';
 import { labPacks } from '../../scenarios/labs.ts';
 import { userModules } from '../../scenarios/node-user-modules.ts';
-// This module declares the value that `describePages` injects.
-import '../viewer/testing/browser-setup.ts';
 import { problemsIn } from '../viewer/testing/node-axe.ts';
 import { describePages } from '../viewer/testing/node-pages.ts';
 import { DATA_ID, type PageData } from './page-data.ts';
-import { writeIde } from './node-build.ts';
-import { serveSite, type ServedSite } from '../site/node-serve.ts';
-
-const example = (lab: string): string =>
-  readFileSync(packageFile(`examples/${lab}-async.ts`), 'utf8');
+import {
+  example,
+  replaceCode,
+  serveCourse,
+  storedFile,
+  type ServedCourse,
+} from './testing/node-course.ts';
 
 /** The obvious solution of step 0B, which takes the seat too late. */
 const BOX_OFFICE = `export function makeBoxOffice(seats: number, charge: Function) {
@@ -41,14 +40,8 @@ const BOX_OFFICE = `export function makeBoxOffice(seats: number, charge: Functio
 const GRADES_LAB = { meta: { budget: [1_650_000, 'the command grades all of lab 2'] } } as const;
 
 let folder: string;
-let served: ServedSite;
+let served: ServedCourse;
 let page: Page;
-
-async function replaceCode(text: string): Promise<void> {
-  await page.locator('.cm-content').focus();
-  await page.keyboard.press('Control+a');
-  await page.keyboard.insertText(text);
-}
 
 /** Tests the open lab, and waits until the result contains a text. */
 async function expectResult(text: string): Promise<void> {
@@ -58,25 +51,16 @@ async function expectResult(text: string): Promise<void> {
 
 const button = (name: string | RegExp): Locator => page.getByRole('button', { name, exact: true });
 
-const storedFile = (name: string): Promise<string | null> =>
-  page.evaluate(`localStorage.getItem('faultlab.course.file.${name}')`);
-
 describePages('the page of the labs', (pages) => {
   beforeAll(async () => {
-    if (!existsSync(packageFile('tools/ide/node_modules')))
-      execFileSync('npm', ['run', 'install:ide'], { cwd: packageFile('.') });
-    folder = mkdtempSync(join(tmpdir(), 'faultlab-ide-'));
-    await writeIde(folder);
-    served = await serveSite(folder);
+    served = await serveCourse();
+    folder = served.folder;
     page = await pages.open(`${served.url}course/index.html#first-exercise`, {
       width: 1280,
       height: 720,
     });
   });
-  afterAll(() => {
-    served.close();
-    rmSync(folder, { recursive: true });
-  });
+  afterAll(() => served.close());
 
   test('a visitor sees the bank fail, asks why, and fixes it', async () => {
     await page.locator('.cm-content').waitFor();
@@ -103,16 +87,18 @@ describePages('the page of the labs', (pages) => {
     await page.getByRole('button', { name: 'Watch this run' }).click();
     await page.frameLocator('iframe').getByText('This run fails').click();
     expect(await page.locator('article').isVisible()).toBe(true);
-    await page.keyboard.press('Control+s');
-    await page.locator('.report:focus').waitFor();
-
     const bank = readFileSync(packageFile('examples/deposits.ts'), 'utf8');
-    await replaceCode(bank.replace('(state.last[client] ?? 0)', 'state.last[client]'));
+    await replaceCode(page, bank);
+    await page.keyboard.press('Control+s');
+    await page.frameLocator('iframe').getByText('The violation is gone').waitFor();
+    await button('Report').click();
+
+    await replaceCode(page, bank.replace('(state.last[client] ?? 0)', 'state.last[client]'));
     await expectResult("deposits.ts:10 Object is possibly 'undefined'");
     await page.getByRole('heading', { name: 'deposits/no-faults fails' }).waitFor();
-    await replaceCode(`${bank}\nvoid Promise.resolve('').length;`);
+    await replaceCode(page, `${bank}\nvoid Promise.resolve('').length;`);
     await expectResult('Did you forget await?');
-    await replaceCode(bank);
+    await replaceCode(page, bank);
     await expectResult('The bank passes');
   });
 
@@ -120,7 +106,7 @@ describePages('the page of the labs', (pages) => {
     await page.getByRole('link', { name: /^0, / }).click();
     await page.getByRole('link', { name: /^0B, / }).click();
     await button('0b-await.ts').waitFor();
-    await replaceCode(BOX_OFFICE);
+    await replaceCode(page, BOX_OFFICE);
     await expectResult('Read rule 1 of lab 0B');
     await page.locator('.values', { hasText: 'free <= 0 is false' }).waitFor();
     expect(await page.locator('.report .timeline').innerText()).toContain(
@@ -154,6 +140,7 @@ describePages('the page of the labs', (pages) => {
     await page.getByRole('alert').getByText('expected relative paths').waitFor();
 
     await replaceCode(
+      page,
       BOX_OFFICE.replace('await charge', 'free--;\nawait charge').replace('free--; //', '//'),
     );
     const storage = await page.evaluate('JSON.stringify(localStorage)');
@@ -162,7 +149,7 @@ describePages('the page of the labs', (pages) => {
     await expectResult('Nothing has run yet');
     await button('Run it').click();
     await page.locator('.card .reason', { hasText: sent.reason }).waitFor();
-    await replaceCode('// an edit by the receiver');
+    await replaceCode(page, '// an edit by the receiver');
     await button('Back to my work').click();
     expect(await page.evaluate('JSON.stringify(localStorage)')).toBe(storage);
   });
@@ -183,14 +170,16 @@ describePages('the page of the labs', (pages) => {
       `export const makeRetryingCaller = (env) => ({ async call(args) {\n${does}\n} });`;
 
     await replaceCode(
+      page,
       callerThat("for (;;) { env.send('server', 'request', { args }); env.sleep(1); }"),
     );
     await expectResult('before the error');
 
-    await replaceCode(callerThat('for (;;) await env.sleep(5000);'));
+    await replaceCode(page, callerThat('for (;;) await env.sleep(5000);'));
     await expectResult('call was called at 0.000 s and has not returned: 0h-at-least-once.ts:2');
 
     await replaceCode(
+      page,
       callerThat("console.log({ args }); env.log('next');\n/(a+)+b/.test('a'.repeat(99));"),
     );
     await page.keyboard.press('Control+s');
@@ -211,9 +200,12 @@ describePages('the page of the labs', (pages) => {
     await page.getByLabel('Name of the file').fill('lib/index');
     await keyboard.press('Enter');
     await button('Delete lib/index.ts').waitFor();
-    await replaceCode('export const twice = (n: number, by = 2) => by * n;');
+    await replaceCode(page, 'export const twice = (n: number, by = 2) => by * n;');
     await button('mapreduce.ts').click();
-    await replaceCode("import { twice } from './lib';\nexport const makeWorker = () => twice");
+    await replaceCode(
+      page,
+      "import { twice } from './lib';\nexport const makeWorker = () => twice",
+    );
     await keyboard.type('(1,');
     await page.locator('.symbol b', { hasText: 'by?: number' }).waitFor();
     await page.locator('.cm-line', { hasText: 'import' }).getByText('twice').click();
@@ -222,7 +214,7 @@ describePages('the page of the labs', (pages) => {
     await keyboard.press('F2');
     await page.getByLabel('New name').fill('scale');
     await keyboard.press('Enter');
-    await expect.poll(() => storedFile('mapreduce.ts')).toContain('=> scale(1,)');
+    await expect.poll(() => storedFile(page, 'mapreduce.ts')).toContain('=> scale(1,)');
     await expectResult('the solution does not export makeCoordinator');
 
     const width = async (): Promise<number> =>
@@ -232,7 +224,7 @@ describePages('the page of the labs', (pages) => {
     await expect.poll(width).toBeGreaterThan(before);
     await button('lib/index.ts').click();
     await button('Delete lib/index.ts').click();
-    expect(await storedFile('lib/index.ts')).toBeNull();
+    expect(await storedFile(page, 'lib/index.ts')).toBeNull();
   });
 
   test(
@@ -245,34 +237,40 @@ describePages('the page of the labs', (pages) => {
       expect(await page.locator('.report').innerText()).toContain('Not run in this page');
       const serverThat = (does: string): string => `export function makeKvServer() {\n${does}\n}`;
 
-      await replaceCode(serverThat('console.log(41 + 1); for (;;) try { [].push(0); } catch {}'));
+      await replaceCode(
+        page,
+        serverThat('console.log(41 + 1); for (;;) try { [].push(0); } catch {}'),
+      );
       await expectResult('this code was stopped');
       expect(await page.locator('.card.bad').innerText()).toContain('kv.ts:2');
       await page.locator('.cm-lintRange-error').waitFor();
       await button(/^Console \(1\)$/).waitFor();
 
-      await replaceCode(serverThat('return Date.now();'));
+      await replaceCode(page, serverThat('return Date.now();'));
       await expectResult('kv.ts:2 uses Date');
 
-      await replaceCode(example('kv').replace("isRetry && err !== 'OK' ? 'ErrMaybe' : err", 'err'));
+      await replaceCode(
+        page,
+        example('kv').replace("isRetry && err !== 'OK' ? 'ErrMaybe' : err", 'err'),
+      );
       await expectResult('Read rule');
       expect(await page.locator('article li.broken').innerText()).toContain('ErrMaybe');
 
       await page.getByRole('button', { name: 'Score' }).click();
       const impl = join(folder, 'kv.ts');
-      writeFileSync(impl, (await storedFile('kv.ts'))!);
+      writeFileSync(impl, (await storedFile(page, 'kv.ts'))!);
       const args = [packageFile('cli/faultlab.js'), 'grade', impl, '--lab', '2', '--jobs', '1'];
       const { stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
       const [, score] = /score ([1-9]\d):/.exec(stdout)!;
       expect(await page.locator('.score').innerText()).toContain(`gives it ${score}.`);
 
-      await replaceCode(serverThat(`throw new Error('<img src=x>');`));
+      await replaceCode(page, serverThat(`throw new Error('<img src=x>');`));
       await expectResult('<img src=x>');
     },
   );
 
   test('an export can be imported, and a damaged one changes nothing', async () => {
-    const exported = await storedFile('kv.ts');
+    const exported = await storedFile(page, 'kv.ts');
     const download = page.waitForEvent('download');
     await page.getByRole('button', { name: 'Export' }).click();
     const file = join(folder, 'my-labs.zip');
@@ -283,15 +281,15 @@ describePages('the page of the labs', (pages) => {
       await page.setInputFiles('input[type=file]', { name: 'a.zip', mimeType: '', buffer });
       await page.getByRole('alert').getByText(text).waitFor();
     };
-    await replaceCode('// edited');
+    await replaceCode(page, '// edited');
     const damaged = Buffer.from(zip);
     damaged[zip.indexOf('my-labs/kv.ts') + 80]! ^= 1;
 
     expect(zip.includes('my-labs/package.json')).toBe(true);
     await upload(damaged, 'a.zip was not imported');
-    expect(await storedFile('kv.ts')).toBe('// edited');
+    expect(await storedFile(page, 'kv.ts')).toBe('// edited');
     await upload(zip, 'Your previous files are in the history');
-    expect(await storedFile('kv.ts')).toBe(exported);
+    expect(await storedFile(page, 'kv.ts')).toBe(exported);
 
     await page.getByRole('button', { name: 'History' }).click();
     await page.getByText('Before the import').click();
@@ -304,7 +302,7 @@ describePages('the page of the labs', (pages) => {
   test('the handout quotes the failure of the run that is watched', async () => {
     await page.getByRole('link', { name: /^2, / }).click();
     await button('kv.ts').waitFor();
-    await replaceCode(example('kv').replace(/`.*token\(\)\}`/, "'locked'"));
+    await replaceCode(page, example('kv').replace(/`.*token\(\)\}`/, "'locked'"));
     await expectResult('This is a shrunk run');
     const shrunk = await page.locator('.report .reason').innerText();
     await button('Watch this run').click();

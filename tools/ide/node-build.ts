@@ -103,6 +103,8 @@ export async function writeIde(site: string): Promise<void> {
   fs.rmSync(path.join(folder, 'assets'), { recursive: true, force: true });
   fs.mkdirSync(path.join(folder, 'assets'), { recursive: true });
   for (const [name, content] of output) fs.writeFileSync(path.join(folder, name), content);
+  const redirect = await transform(read(own('app/redirect-worker.ts')), { loader: 'ts' });
+  fs.writeFileSync(path.join(site, 'course-redirect.js'), redirect.code);
 }
 
 function hashOf(content: string | Uint8Array): string {

@@ -39,3 +39,11 @@ export async function sharedFragment(page: Page): Promise<string> {
   await page.keyboard.press('Escape');
   return new URL(url).hash.slice(1);
 }
+
+/** Clicks a button that starts a download, and returns the path of the file in `folder`. */
+export async function downloadFile(page: Page, button: string, folder: string): Promise<string> {
+  const [download] = await Promise.all([page.waitForEvent('download'), clickButton(page, button)]);
+  const file = join(folder, download.suggestedFilename());
+  await download.saveAs(file);
+  return file;
+}

@@ -9,7 +9,7 @@ import {
   ZipWriter,
 } from '@zip.js/zip.js/lib/zip-core-native.js';
 import { SOURCE_PATH } from '../../../../framework/harness/files/source-path.ts';
-import { EXERCISE_FILE, type Files } from '../../page-data.ts';
+import type { Files } from '../../page-data.ts';
 import { isSource } from '../paths.ts';
 
 const PROJECT_NAME = 'my-labs';
@@ -60,7 +60,6 @@ export async function unzipSources(zip: Blob): Promise<Files> {
       throw new Error(`The name "${path}" may contain only letters, digits, dots and hyphens.`);
     files.set(path, decoded(path, await entry.getData(new Uint8ArrayWriter()).catch(damaged)));
   }
-  files.delete(EXERCISE_FILE);
   if (files.size === 0) throw new Error('It contains no TypeScript or JavaScript file.');
   return Object.fromEntries(files);
 }

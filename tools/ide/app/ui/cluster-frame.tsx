@@ -9,7 +9,7 @@ import {
 import { encodeRun, formatAddress } from '../../../viewer/play/address.ts';
 import type { Ide } from './ide.ts';
 import { listenForShortcuts } from './keyboard.ts';
-import { referenceOf, type ClusterRequest } from './state.ts';
+import { describedRun, referenceOf, type ClusterRequest } from './state.ts';
 
 interface Props {
   readonly ide: Ide;
@@ -18,11 +18,13 @@ interface Props {
 
 async function addressOf({ state }: Ide, { run, ms }: ClusterRequest): Promise<string> {
   if (run === undefined) return formatAddress({ system: state.unit.system });
-  const { details } = run.report;
-  const { plan, result } = details!.shrunk ?? { plan: details!.plan, result: run.report.result };
+  const { plan, result } = describedRun(run);
   const { scenario, seed, digest } = result;
   const spec = { scenario, seed, plan };
-  return formatAddress({ t: String(ms ?? details!.watchMs), run: await encodeRun(spec, digest) });
+  return formatAddress({
+    t: String(ms ?? run.report.details!.watchMs),
+    run: await encodeRun(spec, digest),
+  });
 }
 
 export function ClusterFrame({ ide, request }: Props): VNode {
@@ -31,14 +33,14 @@ export function ClusterFrame({ ide, request }: Props): VNode {
   useEffect(() => {
     void addressOf(ide, request).then(setAddress);
     const { store } = ide;
-    // A run belongs to its own files. Free play follows each new test.
+    // A run starts with its own files, and each new test replaces them.
     const { files, unit } = ide.state;
     let code = request.run?.inputs ?? { files, reference: referenceOf(ide.state, unit) };
     let tested = ide.state.results[unit.id]?.code;
     let onTest = (): void => {};
     const stopListening = store.listen(() => {
       const latest = ide.state.results[unit.id]?.code;
-      if (latest === tested || latest === undefined || request.run !== undefined) return;
+      if (latest === tested || latest === undefined) return;
       code = tested = latest;
       onTest();
     });

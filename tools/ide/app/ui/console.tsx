@@ -137,7 +137,12 @@ function Output({ ide, run, filter }: { ide: Ide; run: ShownRun; filter: string 
       )}
       <ol class="timeline">
         {rows.map(({ event, output: i, timeUs, node, text }) => (
-          <MomentRow key={`${event} ${i}`} ide={ide} moment={{ event, output: i }} timeUs={timeUs}>
+          <MomentRow
+            key={`${event} ${i}`}
+            ide={ide}
+            moment={{ event, node, output: i }}
+            timeUs={timeUs}
+          >
             <b>{node || 'test'}</b> {text}
           </MomentRow>
         ))}

@@ -10,8 +10,10 @@ import {
   ChangeSet,
   EditorState,
   Text,
+  Transaction,
   type ChangeSpec,
   type Extension,
+  type TransactionSpec,
 } from '@codemirror/state';
 import {
   Decoration,
@@ -111,6 +113,11 @@ export class Editor {
     const { view } = this;
     const { file, place } = state;
     this.shown = state;
+    for (const [path, hidden] of this.states) {
+      const text = state.files[path];
+      if (path !== before.file && text !== undefined && text !== before.files[path])
+        this.states.set(path, hidden.update(replacementOf(hidden.doc, text, state)).state);
+    }
     if (file !== before.file) {
       this.states.set(before.file, view.state);
       view.setState(this.stateOf(file));
@@ -119,10 +126,7 @@ export class Editor {
       });
     }
     const isReplaced = view.state.doc.toString() !== withNewlines(textOf(state));
-    if (isReplaced) {
-      const changes = changesBetween(view.state.doc, docOf(textOf(state)));
-      view.dispatch({ changes, annotations: fromState.of(true) });
-    }
+    if (isReplaced) view.dispatch(replacementOf(view.state.doc, textOf(state), state));
     if (isReplaced || file !== before.file || visitsOf(state).at(-1) !== visitsOf(before).at(-1))
       this.showValues();
     // The editor shrinks when a run opens in the cluster view, and must keep its line in view.
@@ -153,6 +157,15 @@ export class Editor {
 
 function textOf({ files, declarations, file }: IdeState): string {
   return files[file] ?? declarations[file]!;
+}
+
+/** Gives a document the text that it has in the page's state. Undo skips another tab's changes. */
+function replacementOf(doc: Text, text: string, state: IdeState): TransactionSpec {
+  const isOwn = state.files !== state.filesFromOtherTab;
+  return {
+    changes: changesBetween(doc, docOf(text)),
+    annotations: [fromState.of(true), Transaction.addToHistory.of(isOwn)],
+  };
 }
 
 function withNewlines(text: string): string {

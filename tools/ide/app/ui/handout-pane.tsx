@@ -4,14 +4,14 @@ import { useStore } from '../../../viewer/app/hooks.ts';
 import { FREE_PLAY } from '../../page-data.ts';
 import type { Ide } from './ide.ts';
 import { Splitter } from './splitter.tsx';
-import { sectionOf, shownRunOf } from './state.ts';
+import { describedRun, sectionOf, shownRunOf } from './state.ts';
 
 export function HandoutPane({ ide }: { readonly ide: Ide }): VNode {
   const state = useStore(ide.store, 'unit', 'handout', 'results', 'single', 'tab', 'cluster');
   const { unit, handout, cluster } = state;
   const article = useRef<HTMLElement>(null);
-  const { report } = cluster?.run ?? shownRunOf(state) ?? {};
-  const failure = report?.details?.shrunk?.result ?? report?.result;
+  const run = shownRunOf(state);
+  const failure = run && describedRun(run).result;
   useLayoutEffect(() => {
     const root = article.current!;
     const heading = elementWithId(root, handout.anchor);

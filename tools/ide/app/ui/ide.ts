@@ -24,12 +24,15 @@ export class Ide {
     this.assets = assets;
     this.platform = platform;
     this.work = new SavedWork(platform.storage, {
-      changed: (path, text) => this.showFiles({ [path]: text }),
+      changed: (path, text) => {
+        this.showFiles({ [path]: text });
+        this.store.set({ filesFromOtherTab: this.state.files });
+      },
       problem: (saveProblem) => this.store.set({ saveProblem }),
     });
     const { labs, onReference, layout } = this.work.progress();
     const results = Object.entries(labs).map(
-      ([id, { inputs, ...report }]) => [id, { inputs, report }] as const,
+      ([id, { inputs, release, ...report }]) => [id, { inputs, release, report }] as const,
     );
     const unit = data.units[0]!;
     this.store = new Store<IdeState>({
@@ -37,6 +40,7 @@ export class Ide {
       part: EXERCISE,
       handout: { name: unit.handout, anchor: '' },
       files: data.skeletons,
+      filesFromOtherTab: undefined,
       file: unit.files[0]!,
       declarations: {},
       results: Object.fromEntries(results),

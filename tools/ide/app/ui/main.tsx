@@ -76,4 +76,5 @@ void reportUnfinishedRuns(own);
 own.runs
   .start()
   .then(() => navigator.serviceWorker.register('service-worker.js'))
+  .then(() => navigator.serviceWorker.register('../course-redirect.js', { scope: '../course' }))
   .catch(() => {});

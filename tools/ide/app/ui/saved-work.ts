@@ -41,8 +41,10 @@ interface StoredHistory {
 }
 
 export interface Progress {
-  /** The result of each unit's last test, by the unit's ID. See `UnitResult` for `inputs`. */
-  readonly labs: Readonly<Record<string, UnitReport & { readonly inputs?: number }>>;
+  /** The result of each unit's last test, by the unit's ID. See `UnitResult` for the hashes. */
+  readonly labs: Readonly<
+    Record<string, UnitReport & Partial<Record<'inputs' | 'release', number>>>
+  >;
   /** The sizes that the student has given the panes. */
   readonly layout: Readonly<Record<string, number>>;
   /** The labs that run on the reference implementation of the earlier labs. */

@@ -5,6 +5,8 @@
 import { VERSION } from '../../../../framework/harness/define/version.ts';
 import type { HandoutRule } from '../../../../framework/harness/define/handout-rule.ts';
 import type { SentFailure } from '../../../../framework/harness/files/sent-failure-file.ts';
+import type { Plan } from '../../../../framework/harness/define/plan.ts';
+import type { RunResult } from '../../../../framework/harness/judge/result.ts';
 import { fnv1a } from '../../../../sim/random/fnv-1a.ts';
 import type { Files, PageData, Unit } from '../../page-data.ts';
 import { folderOf, projectPath, spellingsOf } from '../paths.ts';
@@ -24,6 +26,8 @@ export interface UnitResult {
   readonly report: UnitReport;
   /** The {@link hashOfInputs} of the test. Undefined if version 0.7.0 has stored the result. */
   readonly inputs: number | undefined;
+  /** The {@link hashOfRelease} of the test. Undefined if a version before 0.21.0 has stored it. */
+  readonly release: number | undefined;
   /** The tested code. Undefined for a result of an earlier visit, which names no lines. */
   readonly code?: Pick<RunInputs, 'files' | 'reference'>;
   readonly typeErrors?: readonly TypeProblem[] | undefined;
@@ -65,6 +69,8 @@ export interface IdeState {
   /** The handout on the screen. A link in the unit's handout can lead to another one. */
   readonly handout: { readonly name: string; readonly anchor: string };
   readonly files: Files;
+  /** The value that `files` had after the last change that came from another tab. */
+  readonly filesFromOtherTab: Files | undefined;
   readonly file: string;
   /** The declarations that "go to definition" has opened. Their paths start with a slash. */
   readonly declarations: Files;
@@ -138,14 +144,14 @@ export function inputsOf(data: PageData, unit: Unit, files: Files): Files {
   return Object.fromEntries([...paths].toSorted().map((path) => [path, files[path]!]));
 }
 
-export function hashOfInputs(
-  data: PageData,
-  state: IdeState,
-  unit: Unit,
-  version: string = VERSION,
-): number {
-  const inputs = [version, referenceOf(state, unit), inputsOf(data, unit, state.files)];
+export function hashOfInputs(data: PageData, state: IdeState, unit: Unit): number {
+  const inputs = [VERSION, referenceOf(state, unit), inputsOf(data, unit, state.files)];
   return fnv1a(JSON.stringify(inputs));
+}
+
+/** Hashes the inputs that are not the student's: the version of Faultlab, and the starter files. */
+export function hashOfRelease(data: PageData, unit: Unit): number {
+  return fnv1a(JSON.stringify([VERSION, inputsOf(data, unit, data.skeletons)]));
 }
 
 /** Returns true if a unit has a result, but for other code than the current one. */
@@ -157,17 +163,12 @@ export function isOutdated(data: PageData, state: IdeState, unit: Unit): boolean
   return !isEmpty && result.inputs !== hashOfInputs(data, state, unit);
 }
 
-/** Names what has changed since an outdated result: the student's code, or only Faultlab. */
+/** Names what has changed since an outdated result: Faultlab, or only the student's code. */
 export function outdatedPart(
   { data, state }: { readonly data: PageData; readonly state: IdeState },
   unit: Unit,
 ): string {
-  const { inputs } = state.results[unit.id]!;
-  // A saved result has its version only in its hash.
-  const [major, minor] = VERSION.split('.').map(Number);
-  const earlier = Array.from({ length: minor! + 1 }, (_, i) => `${major}.${i}.0`);
-  const isSameCode = earlier.some((version) => inputs === hashOfInputs(data, state, unit, version));
-  return inputs === undefined || isSameCode ? 'Faultlab' : 'your code';
+  return state.results[unit.id]!.release === hashOfRelease(data, unit) ? 'your code' : 'Faultlab';
 }
 
 /** Returns the failure at which the open unit's tests have stopped. */
@@ -186,6 +187,14 @@ export function shownRunOf(state: IdeState): ShownRun | undefined {
   const { inputs, outcome } = state.single;
   if (typeof outcome !== 'object') return undefined;
   return { inputs: { ...inputs, plan: outcome.details?.plan }, report: outcome };
+}
+
+/** Returns the run that a card describes, which is the shrunk one if there is one. */
+export function describedRun({ inputs, report }: ShownRun): {
+  readonly plan: Plan | undefined;
+  readonly result: RunResult;
+} {
+  return report.details?.shrunk ?? { plan: inputs.plan, result: report.result };
 }
 
 export function visitsOf(state: IdeState): readonly Visit[] {

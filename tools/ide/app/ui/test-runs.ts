@@ -13,7 +13,9 @@ import type { TypesMethods } from '../types/types.ts';
 import type { Connection, Platform } from './platform.ts';
 import type { SavedWork, Version } from './saved-work.ts';
 import {
+  describedRun,
   hashOfInputs,
+  hashOfRelease,
   isFullLab,
   isSameRun,
   keyOf,
@@ -82,15 +84,21 @@ export class TestRuns {
     return false;
   }
 
-  /** Tests the current files, and interrupts the tests of an earlier version. */
+  /**
+   * Tests the current files, and interrupts the tests of an earlier version. An open cluster view
+   * stays open, and repeats its run with these files.
+   */
   async test({ units = [this.ide.state.unit], isScored = false } = {}): Promise<void> {
     if (!this.mayRun()) return;
     const { data, store, work, state } = this.ide;
-    const { files, unit, tab, cluster } = state;
+    const { files, unit, tab } = state;
     this.fileOfRun = state.file;
     const started = units.map((one) => {
       const code = { files, reference: referenceOf(state, one) };
-      return [one.id, { inputs: hashOfInputs(data, state, one), code }] as const;
+      return [
+        one.id,
+        { inputs: hashOfInputs(data, state, one), release: hashOfRelease(data, one), code },
+      ] as const;
     });
     const { id } = (this.round = { id: this.round.id + 1, units: Object.fromEntries(started) });
     const [newest] = work.history();
@@ -108,7 +116,6 @@ export class TestRuns {
       status: 'Loading the simulator',
       pane: 'result',
       tab: isScored && tab === 'tests' ? tab : 'result',
-      cluster: cluster?.run === undefined ? cluster : undefined,
     });
     void this.checkTypes(unit, files);
     try {
@@ -127,16 +134,19 @@ export class TestRuns {
   }
 
   /**
-   * Runs one seed of a test with the current files.
+   * Runs one seed of a test, by default with the current files.
    * @param isOpened false to show only the run's output, and leave the result pane as it is
    */
-  async runOne(run: Pick<RunInputs, 'test' | 'seed' | 'plan'>, isOpened = true): Promise<void> {
+  async runOne(
+    run: Pick<RunInputs, 'test' | 'seed'> & Partial<RunInputs>,
+    isOpened = true,
+  ): Promise<void> {
     if (!this.mayRun()) return;
     const { store, state } = this.ide;
     const { files, unit } = state;
     this.fileOfRun = state.file;
     const single = {
-      inputs: { ...run, files, unit: unit.id, reference: referenceOf(state, unit) },
+      inputs: { files, unit: unit.id, reference: referenceOf(state, unit), ...run },
     };
     store.set({ single, ...(isOpened && { tab: 'run', cluster: undefined, pane: 'result' }) });
     const outcome = await this.start()
@@ -180,17 +190,19 @@ export class TestRuns {
    */
   async showMoment(moment: Moment, ms: number): Promise<void> {
     const canWatch = shownRunOf(this.ide.state)!.report.details?.watchMs !== undefined;
-    if (!(await this.visit(moment, [])) && canWatch)
-      this.ide.store.set({ cluster: { run: shownRunOf(this.ide.state)!, ms }, pane: 'result' });
+    if (await this.visit(moment, [])) return;
+    const { store, state } = this.ide;
+    // The line of the previous moment must not pass for that of this one.
+    store.set({ path: undefined });
+    if (canWatch) store.set({ cluster: { run: shownRunOf(state)!, ms }, pane: 'result' });
   }
 
   /** Returns false if the run has no code at that moment. */
   private async visit(at: Moment, before: readonly Visit[], question?: string): Promise<boolean> {
     const run = shownRunOf(this.ide.state)!;
-    const { inputs, report } = run;
-    const { plan, result } = report.details?.shrunk ?? { plan: inputs.plan, result: report.result };
+    const { plan, result } = describedRun(run);
     const frame = await this.grader
-      .call('frameAt', { ...inputs, plan }, result, at)
+      .call('frameAt', { ...run.inputs, plan }, result, at)
       .catch(() => {});
     if (!isSameRun(keyOf(run), shownRunOf(this.ide.state))) return true;
     if (frame) this.showVisits([...before, { frame, ...(question !== undefined && { question }) }]);
@@ -237,9 +249,9 @@ export class TestRuns {
     });
     const before = shownRunOf(state);
     store.set({ results: { ...state.results, ...Object.fromEntries(results) }, status });
-    const saved = results.map(([unit, { inputs, report }]) => {
+    const saved = results.map(([unit, { inputs, release, report }]) => {
       const { parts, tests = {}, passed = {} } = report;
-      return [unit, { inputs: inputs!, parts, tests, passed }] as const;
+      return [unit, { inputs: inputs!, release: release!, parts, tests, passed }] as const;
     });
     work.saveProgress({ labs: Object.fromEntries(saved) });
     this.followPart(units[state.unit.id]?.currentPart);

@@ -2,7 +2,7 @@
 import type { SentFailure } from '../../../../framework/harness/files/sent-failure-file.ts';
 import { EXERCISE, EXERCISE_SCENARIO, type Files } from '../../page-data.ts';
 import type { Ide } from './ide.ts';
-import { inputsOf, isFullLab, type ShownRun } from './state.ts';
+import { describedRun, inputsOf, isFullLab, ownFilesOf, type ShownRun } from './state.ts';
 
 const MAX_FAILURE_BYTES = 20e6;
 
@@ -11,11 +11,23 @@ function download(file: File): void {
   Object.assign(document.createElement('a'), link).click();
 }
 
+/** Returns true, and says so, if the page shows a received failure instead of the student's work. */
+function rejectIfReceived(ide: Ide, action: string): boolean {
+  if (ide.state.received === undefined) return false;
+  ide.notify(
+    `Nothing was ${action}, because this is not your work. Press “Back to my work” first.`,
+  );
+  return true;
+}
+
+/** Saves the five labs as a project. The first exercise and lab 0 are added once they are started. */
 export async function exportProject(ide: Ide): Promise<void> {
+  if (rejectIfReceived(ide, 'exported')) return;
   const { data, state } = ide;
-  const optional = data.units.filter(({ lab }) => lab === 0).flatMap(({ files }) => files);
-  const isStarted = optional.some((path) => state.files[path] !== data.skeletons[path]);
-  const omitted = [...data.units[0]!.files, ...(isStarted ? [] : optional)];
+  const omitted = [undefined, 0]
+    .map((lab) => data.units.filter((unit) => unit.lab === lab).flatMap(({ files }) => files))
+    .filter((paths) => paths.every((path) => state.files[path] === data.skeletons[path]))
+    .flat();
   const own = Object.entries(state.files).filter(([path]) => !omitted.includes(path));
   try {
     const { zipProject } = await import('./archive.ts');
@@ -30,16 +42,16 @@ export async function exportProject(ide: Ide): Promise<void> {
   }
 }
 
+/** Replaces the files that a zip has, and keeps all others. */
 export async function importProject(ide: Ide, zip: File): Promise<void> {
+  if (rejectIfReceived(ide, 'imported')) return;
   try {
     const files = await (await import('./archive.ts')).unzipSources(zip);
-    const added = Object.keys(ide.state.files).filter((path) => !(path in ide.data.skeletons));
-    const removed = Object.fromEntries(added.map((path) => [path, undefined]));
-    if (!ide.replaceFiles({ ...removed, ...files }, 'import')) return;
-    const others = ide.data.units
+    if (!ide.replaceFiles(files, 'import')) return;
+    const own = ide.data.units
       .filter(isFullLab)
-      .flatMap((unit) => unit.files)
-      .filter((path) => !(path in files));
+      .flatMap((unit) => ownFilesOf(ide.data, unit, ide.state.files));
+    const others = [...new Set(own)].filter((path) => !(path in files));
     const unchanged =
       others.length === 0 ? '' : ` The zip has no ${others.join(', ')}, so those are unchanged.`;
     const names = Object.keys(files).join(', ');
@@ -49,10 +61,14 @@ export async function importProject(ide: Ide, zip: File): Promise<void> {
   }
 }
 
-/** Saves a run with the code that it has tested, and with none of the student's other labs. */
-export function sendFailure(ide: Ide, { inputs, report }: ShownRun): void {
+/** Saves the run on a card with the code that it has tested, but with no other lab's code. */
+export function sendFailure(ide: Ide, run: ShownRun): void {
   const { unit } = ide.state;
-  const { test, result } = report;
+  const {
+    inputs,
+    report: { test },
+  } = run;
+  const { plan, result } = describedRun(run);
   const { reference } = inputs;
   const code = unit.id === EXERCISE ? { scenarioFile: EXERCISE_SCENARIO } : { reference };
   const failure: SentFailure = {
@@ -64,13 +80,13 @@ export function sendFailure(ide: Ide, { inputs, report }: ShownRun): void {
     test,
     reason: result.reason ?? result.verdict,
     digest: result.digest,
-    plan: { ...inputs.plan!, code },
+    plan: { ...plan!, code },
     files: inputsOf(ide.data, unit, inputs.files),
   };
   const name = `${`${test}-seed-${result.seed}`.replaceAll(/\W+/g, '-')}.failure.json`;
   download(new File([JSON.stringify(failure, undefined, 1)], name, { type: 'application/json' }));
   ide.notify(
-    `Saved ${name}, with the test, the seed and ${Object.keys(failure.files).join(', ')}. ` +
+    `Saved ${name}, with this run and ${Object.keys(failure.files).join(', ')}. ` +
       `Its receiver can open it here with Import, or run “npx faultlab replay ${name}”.`,
   );
 }

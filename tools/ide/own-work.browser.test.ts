@@ -1,0 +1,195 @@
+/** Tests that the page loses no work, and sends what it shows. Each test has its own profiles. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { BrowserContext, Locator, Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { describePages, TIMEOUT_MS } from '../viewer/testing/node-pages.ts';
+import { clickButton, downloadFile, waitForText } from '../viewer/testing/node-playground.ts';
+import { zipProject } from './app/ui/archive.ts';
+import {
+  example,
+  replaceCode,
+  serveCourse,
+  storedFile,
+  type ServedCourse,
+} from './testing/node-course.ts';
+
+let served: ServedCourse;
+
+async function openTab(profile: BrowserContext, part: string): Promise<Page> {
+  const page = await profile.newPage();
+  await page.goto(`${served.url}course/index.html#${part}`);
+  await page.locator('.cm-content').waitFor();
+  return page;
+}
+
+async function openPart(page: Page, part: string, file: string): Promise<void> {
+  await page.getByRole('link', { name: new RegExp(`^${part}, `) }).click();
+  await page.getByRole('textbox', { name: file }).waitFor();
+}
+
+async function importZip(page: Page, files: Record<string, string>): Promise<void> {
+  const buffer = Buffer.from(await (await zipProject(files)).arrayBuffer());
+  await page.setInputFiles('input[type=file]', { name: 'a.zip', mimeType: '', buffer });
+}
+
+/** Tests some code, and waits for the timeline of its failure. */
+async function failWith(page: Page, code: string): Promise<void> {
+  await replaceCode(page, code);
+  await page.keyboard.press('Control+s');
+  await page.locator('.report .timeline').waitFor();
+}
+
+const rowsOf = (page: Page): Locator => page.locator('.report .timeline li > :first-child');
+
+describePages('the work in the page of the labs', (pages) => {
+  let blank: Page;
+  beforeAll(async () => {
+    served = await serveCourse();
+    blank = await pages.open('<p>');
+  });
+  afterAll(() => served.close());
+
+  /** Opens a part in a new profile of the browser. */
+  async function visit(part: string): Promise<Page> {
+    const profile = await blank.context().browser()!.newContext();
+    profile.setDefaultTimeout(TIMEOUT_MS);
+    onTestFinished(() => profile.close());
+    return await openTab(profile, part);
+  }
+
+  test("the receiver of a shrunk failure sees the sender's card, and keeps their own work", async () => {
+    const cardOf = (page: Page): Promise<string[]> =>
+      page.locator('.report :is(.card h2, .reason, .frame, .timeline, .state)').allInnerTexts();
+    const sender = await visit('2');
+    await failWith(sender, example('kv').replace(/`.*token\(\)\}`/, "'locked'"));
+    await waitForText(sender, '.report', 'This is a shrunk run');
+    const file = await downloadFile(sender, 'Send this failure', served.folder);
+    const reason = await sender.locator('.report .reason').innerText();
+
+    const receiver = await visit('2');
+    await replaceCode(receiver, '// mine');
+    await receiver.setInputFiles('input[type=file]', file);
+    await clickButton(receiver, 'Run it');
+    await receiver.locator('.report .timeline').waitFor();
+    expect(await cardOf(receiver)).toEqual(await cardOf(sender));
+    expect(await receiver.locator('.report').innerText()).not.toContain('differs');
+    const args = [packageFile('cli/faultlab.js'), 'replay', file];
+    const { stdout } = spawnSync(process.execPath, args, { cwd: served.folder, encoding: 'utf8' });
+    expect(stdout.replaceAll(/\s+/g, ' ')).toContain(reason);
+
+    await clickButton(receiver, 'Export');
+    await waitForText(receiver, '.banners', 'Nothing was exported');
+    await importZip(receiver, { 'kv.ts': '// imported' });
+    await waitForText(receiver, '.banners', 'Nothing was imported');
+    await clickButton(receiver, 'Back to my work');
+    await waitForText(receiver, '.cm-content', '// mine');
+  });
+
+  test('an import keeps the files that its zip lacks', async () => {
+    const page = await visit('3A');
+    await clickButton(page, 'Add a file');
+    await page.getByLabel('Name of the file').fill('timing');
+    await page.keyboard.press('Enter');
+    await page.getByRole('textbox', { name: 'timing.ts' }).waitFor();
+    await replaceCode(page, '// timing');
+    await importZip(page, { 'kv.ts': '// imported' });
+
+    await waitForText(page, '.banners', 'Imported kv.ts');
+    expect(await storedFile(page, 'timing.ts')).toBe('// timing');
+    expect(await page.locator('.banners').innerText()).toMatch(/has no .*timing\.ts/);
+  });
+
+  test.each(['shown', 'hidden'])("undo keeps another tab's lines in a %s file", async (kind) => {
+    const own = await visit('3A');
+    await own.locator('.cm-content').focus();
+    await own.keyboard.insertText('// own\n');
+    if (kind === 'hidden') await openPart(own, '2', 'kv.ts');
+    const other = await openTab(own.context(), '3A');
+    await other.locator('.cm-content').focus();
+    await other.keyboard.insertText('// one\n// two\n');
+    if (kind === 'hidden') await openPart(own, '3A', 'raft.ts');
+    await waitForText(own, '.cm-content', '// two');
+
+    await own.locator('.cm-content').press('Control+z');
+    await own.keyboard.press('Control+z');
+    expect(await storedFile(own, 'raft.ts')).toMatch(/^\/\/ one\n\/\/ two\n\/\*\* Lab 3/);
+  });
+
+  test('a solved first exercise is solved after an export and an import', async () => {
+    const first = await visit('first-exercise');
+    await replaceCode(first, readFileSync(packageFile('examples/deposits.ts'), 'utf8'));
+    const zip = await downloadFile(first, 'Export', served.folder);
+
+    const second = await visit('first-exercise');
+    await second.setInputFiles('input[type=file]', zip);
+    await waitForText(second, '.banners', 'Imported');
+    expect(await storedFile(second, 'deposits.ts')).toBe(await storedFile(first, 'deposits.ts'));
+  });
+
+  test('a row opens the line that has made its change, or none', async () => {
+    const page = await visit('3A');
+    const run = async (test: string, code: string): Promise<void> => {
+      await replaceCode(page, code);
+      await clickButton(page, 'Tests');
+      await clickButton(page, `Run ${test}`);
+    };
+    const expectLines = async (row: RegExp, ...lines: string[]): Promise<void> => {
+      await rowsOf(page).filter({ hasText: row }).last().click();
+      await expect
+        .poll(() => page.locator('.cm-line.cited').allInnerTexts())
+        .toEqual(lines.map((line) => expect.stringContaining(line)));
+    };
+
+    await run('raft/late-votes', example('raft').replace(/const isFree = .*/, 'const isFree = 1;'));
+    await expectLines(/votedFor s\d -> s\d; disk/, 'this.votedFor = candidateId');
+    await expectLines(/role candidate -> leader/, "this.role = 'leader'");
+    await expectLines(/misses /);
+
+    await openPart(page, '3B', 'raft.ts');
+    const truncation = 'log.entries.length = first - log.snapshotIndex;';
+    const always = `if (entries.length > 0) {\n${truncation}\nlog.entries.push(...entries);`;
+    await clickButton(page, 'Report');
+    await run('raft/late-replies', example('raft').replace(/if \(firstNew >= 0\) \{\n.*/, always));
+    await expectLines(/lastIndex .* loses /, truncation);
+  });
+
+  test('the row of a put has the result that its check has rejected', async () => {
+    const page = await visit('2');
+    await failWith(page, example('kv').replace(/isRetry && .* : err/, 'err'));
+
+    expect(await page.locator('.report .reason').innerText()).toContain('returned ErrVersion');
+    expect(await rowsOf(page).filter({ hasText: 'calls put' }).last().innerText()).toMatch(
+      /\(returns ErrVersion at [\d.]+\)$/,
+    );
+  });
+
+  test('a result blames an edit on the student, and a new starter file on Faultlab', async () => {
+    const page = await visit('3A');
+    await page.keyboard.press('Control+s');
+    await waitForText(page, '.report', 'To do');
+    await page.locator('.cm-content').press('x');
+    await waitForText(page, '.report', 'an earlier version of your code');
+    await page.evaluate("localStorage.removeItem('faultlab.course.file.raft.ts')");
+
+    const index = join(served.folder, 'course/index.html');
+    const before = readFileSync(index, 'utf8');
+    onTestFinished(() => writeFileSync(index, before));
+    writeFileSync(index, before.replace('/** Lab 3', '/** The third lab'));
+    await page.reload();
+    expect(await page.locator('.report .note').first().innerText()).toContain('of Faultlab');
+  });
+
+  test('the address without its final slash opens offline', async () => {
+    const page = await visit('3A');
+    const isReady = `navigator.serviceWorker.getRegistrations().then((all) =>
+      all.filter(({ active }) => active?.state === 'activated').length)`;
+    await expect.poll(() => page.evaluate(isReady)).toBe(2);
+    await page.context().setOffline(true);
+    await page.goto(`${served.url}course#2`);
+
+    expect(await page.locator('.cm-content').getAttribute('aria-label')).toBe('kv.ts');
+  });
+});
