@@ -98,6 +98,17 @@ test('a comparison says that an edit has changed no run, and which edits it has 
   expect(text).toContain('not taken: mapreduce/apps/word-count.ts, shardkv/rebalance.ts\n');
 });
 
+test('a checkout of another version that needs a name of its own simulator must be merged', () => {
+  copySources(join(parent, 'older'), ['package.json', 'sim', 'raft']);
+  edit('../older/package.json', `"version": "${VERSION}"`, '"version": "0.20.0"');
+  const use = "import { partsOfPlan } from '../sim/index.ts';\nglobalThis.use = () => partsOfPlan;";
+  fs.appendFileSync(join(parent, 'older/raft/make-raft.ts'), use);
+  const { code, text } = faultlab('run raft/basic-agree --impl ../older');
+
+  expect(text).toMatch(/does not export partsOfPlan\n.*0\.20\.0.* Merge this release into/);
+  expect(code).toBe(64);
+});
+
 test('an operation that one checkout lacks does not lower its throughput', () => {
   const { text } = faultlab('sweep kv --vary impl=../before,reference --time 2s --count 1');
   const [before, after] = Array.from(text.matchAll(/^ +\S+ +pass +([\d.]+)/gm), ([, n]) =>

@@ -2,7 +2,6 @@
  * Finds a bundle's uses of Faultlab's code by scanning its text. This covers the ordinary ways to
  * import a name. It does not find copied code, or a name that is computed at run time.
  */
-const REQUIRE = String.raw`require\("faultlab[^"]*"\)`;
 const EXPORT_ALL = /__reExport\(\w+, require\("(faultlab[^"]*)"\)/g;
 
 /** Matches an `export *` of the entry file, as opposed to one of a file that it imports. */
@@ -27,12 +26,7 @@ export function faultlabImportsIn(
   provided: ReadonlyMap<string, unknown>,
   isOwnFile: (path: string) => boolean = isInstalledFile,
 ): string[] {
-  const used = modulePatterns(bundle).flatMap((module) => [
-    ...captured(bundle, String.raw`${module}(?:\??\.|\[")(\w+)`),
-    ...captured(bundle, String.raw`\{([^{}]*)\} = ${module};`).flatMap(
-      (list) => list.match(/(?<=^\s*|,\s*)\w+/g) ?? [],
-    ),
-  ]);
+  const used = namesUsedFrom(bundle, 'faultlab[^"]*');
   // `export *` forwards every name that the code does not export itself.
   const own = captured(bundle, String.raw`\n +(\w+): \(\) => `);
   const forwarded = (ENTRY_EXPORT_ALL.test(bundle) ? captured(bundle, EXPORT_ALL) : [])
@@ -41,9 +35,19 @@ export function faultlabImportsIn(
   return [...new Set([...used, ...forwarded, ...importedByPath(bundle, isOwnFile)])];
 }
 
-/** Returns a pattern for each expression whose value has the exports of a module of Faultlab. */
-function modulePatterns(bundle: string): string[] {
-  const patterns = new Set([REQUIRE]);
+/** Returns the names that a bundle reads from the modules whose names match a pattern. */
+export function namesUsedFrom(bundle: string, modules: string): string[] {
+  return modulePatterns(bundle, modules).flatMap((module) => [
+    ...captured(bundle, String.raw`${module}(?:\??\.|\[")(\w+)`),
+    ...captured(bundle, String.raw`\{([^{}]*)\} = ${module};`).flatMap(
+      (list) => list.match(/(?<=^\s*|,\s*)\w+/g) ?? [],
+    ),
+  ]);
+}
+
+/** Returns a pattern for each expression whose value has the exports of one of the modules. */
+function modulePatterns(bundle: string, modules: string): string[] {
+  const patterns = new Set([String.raw`require\("${modules}"\)`]);
   // The loop also visits the patterns that it adds, and so follows chains of variables.
   for (const module of patterns) {
     const variables = [

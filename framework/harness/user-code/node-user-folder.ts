@@ -1,12 +1,16 @@
 /** Loads a folder of TypeScript or JavaScript as if it were one file. */
 import { join } from 'node:path';
+import * as sim from '../../../sim/index.ts';
+import { VERSION } from '../define/version.ts';
 import type { UserModules } from './compile.ts';
+import { namesUsedFrom } from './faultlab-imports.ts';
 import {
   entryOfFolder,
   inspectFolder,
   withLoadedExports,
   type InspectFile,
 } from './layer-files.ts';
+import { checkoutVersion } from './node-checkout.ts';
 import { compile } from './node-compile.ts';
 import { readFolder } from './node-source-folder.ts';
 import { loadUserCode, sourcesBeside, userFile } from './node-user-code.ts';
@@ -38,12 +42,15 @@ export async function loadUserFolder(
   isStrict: boolean = false,
 ): Promise<UserCode> {
   const root = userFile(path);
+  const version = checkoutVersion(root);
+  const otherVersion = version === VERSION ? undefined : version;
   const inspectFile = fileInspector(modules, isStrict);
   const folder = await withLoadedExports(await readFolder(root, path), layers, inspectFile);
   const load = async (wanted: readonly string[]): Promise<UserCode> => {
     const { file, source } = entryOfFolder(folder, wanted);
     const entry = { file: join(root, file), source };
     const compiled = await compile(entry, path, modules, { edit: undefined, isStrict });
+    if (otherVersion !== undefined) requireSimulatorNames(compiled.code, path);
     const code = userCodeOf(compiled, path, sourcesBeside(entry.file));
     code.load();
     return code;
@@ -52,12 +59,27 @@ export async function loadUserFolder(
     return await load(layers);
   } catch (error) {
     if (!(error instanceof UserCodeError)) throw error;
+    if (otherVersion !== undefined) {
+      throw new UserCodeError(
+        `${error.message}\nThis is a checkout of Faultlab ${otherVersion}, but its labs must run ` +
+          `in the simulator of ${VERSION}. Merge this release into the checkout.`,
+        { cause: error },
+      );
+    }
     const { sources = [] } = await inspectFolder(folder, layers, inspectFile);
     const broken = sources.filter((source) => source.error !== undefined);
     if (broken.length === 0) throw error;
     const usable = layers.filter((name) => !broken.some(({ layer }) => layer === name));
     return withBrokenLayers(await load(usable), broken);
   }
+}
+
+/** Rejects a bundle that uses a name which the simulator lacks, and so would crash in its run. */
+function requireSimulatorNames(bundle: string, path: string): void {
+  const missing = new Set(namesUsedFrom(bundle, 'faultlab/sim').filter((name) => !(name in sim)));
+  if (missing.size === 0) return;
+  const names = [...missing].join(', ');
+  throw new UserCodeError(`cannot load ${path}: the simulator does not export ${names}`);
 }
 
 /** Adds layers that throw their load error, so that the reference never runs in their place. */
