@@ -24,7 +24,6 @@ import { contents, images, pages } from './node-pages.ts';
 import { viewedRuns } from './node-runs.ts';
 import { PLAY } from '../../framework/report/page/site-links.ts';
 import { CHECK, FIRST_SYSTEM, type ApiName, type SiteOptions } from './page.ts';
-import { redirects } from './node-redirects.ts';
 
 const { values, positionals } = parseArgs({
   options: {
@@ -94,7 +93,7 @@ async function writeManual(work: string): Promise<void> {
   );
   // VitePress empties its output folder, so it must not write to a folder that the user names.
   copyPath(path.join(work, 'built'), out);
-  writeFiles(out, [...images(), ...redirects(options.api)]);
+  writeFiles(out, images());
 }
 
 /** Writes the package, and the pages that run Faultlab's own code. */

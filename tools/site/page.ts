@@ -12,10 +12,7 @@ export const FIRST_SYSTEM = 'lab3-raft';
 
 /** A module or an export in the API reference. */
 export interface ApiName {
-  readonly module: string;
   readonly name: string;
-  /** TypeDoc's name for the kind, such as `Module` or `Function`. */
-  readonly kind: string;
   /** The Markdown page and the anchor, from the root of the site. */
   readonly url: string;
 }

@@ -8,7 +8,7 @@ import { packs } from '../../scenarios/catalogue.ts';
 import '../viewer/testing/browser-setup.ts';
 import { problemsIn } from '../viewer/testing/node-axe.ts';
 import { describePages } from '../viewer/testing/node-pages.ts';
-import { serveSite, type ServedSite } from './node-serve.ts';
+import { serveSite, type ServedSite } from './testing/node-serve.ts';
 
 const FOLDER = packageFile('.faultlab/site');
 
@@ -43,9 +43,8 @@ describePages('the site', (pages) => {
     expect(existsSync(`${FOLDER}/${tarball}`)).toBe(true);
   });
 
-  test('finds a member of the API from an old address of the manual', async () => {
-    const page = await pages.open(`${site.url}docs/glossary.html`);
-    await page.waitForURL(/concepts\.html$/);
+  test('finds a member of the API from a page of the manual', async () => {
+    const page = await pages.open(`${site.url}docs/concepts.html`);
     await page.waitForLoadState('networkidle');
     await page.getByRole('button', { name: 'Search' }).click();
     await page.getByRole('searchbox').fill('env.sleep');

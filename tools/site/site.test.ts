@@ -7,14 +7,13 @@ import { images, pages } from './node-pages.ts';
 import { viewedRuns } from './node-runs.ts';
 import { PLAY } from '../../framework/report/page/site-links.ts';
 import { CHECK } from './page.ts';
-import { redirects } from './node-redirects.ts';
 
 const options = { tarball: 'faultlab.tgz', hasCourse: false, api: [] };
 const files = await pages(options);
 
-test('every link, frame and redirect has a target', () => {
+test('every link and frame has a target', () => {
   const others = new Set([CHECK, options.tarball, ...images().keys(), ...viewedRuns().keys()]);
-  const links = [...files, ...redirects([])].flatMap(([from, text]) => {
+  const links = [...files].flatMap(([from, text]) => {
     const prose = text.replaceAll(/^(`{3,})[^]*?^\1$/gm, '');
     const found = prose.matchAll(/(?<= (?:href|src)=")[^"]+|(?<=\]\()[^)\s]+/g);
     return Array.from(found, ([to]) => ({ from, to }));

@@ -196,7 +196,8 @@ function environmentOf(run: TestRun): NodeJS.ProcessEnv {
     ),
     FAULTLAB_STRESS: isStress ? '1' : '0',
     GOMAXPROCS: '1',
-    GODEBUG: `asyncpreemptoff=1,gcstoptheworld=1,adaptivestackstart=0${mapHashSetting()}`,
+    // The hash that uses AES instructions would give maps another order on arm64 than on x86-64.
+    GODEBUG: 'asyncpreemptoff=1,gcstoptheworld=1,adaptivestackstart=0,cpu.aes=off',
     GOGC: '400',
     GOMEMLIMIT: '2GiB',
     GORACE: 'atexit_sleep_ms=0',
@@ -205,15 +206,6 @@ function environmentOf(run: TestRun): NodeJS.ProcessEnv {
     TMPDIR: '.',
     TZ: 'UTC',
   };
-}
-
-/**
- * Returns the part of GODEBUG that selects Go's portable hash for maps. The default hash uses AES
- * instructions, and gives maps another order on arm64 than on x86-64. A user can choose it with
- * `GODEBUG=cpu.aes=on`, to repeat a seed of Faultlab 0.5.0.
- */
-function mapHashSetting(): string {
-  return process.env['GODEBUG']?.split(',').includes('cpu.aes=on') === true ? '' : ',cpu.aes=off';
 }
 
 /** Removes the addresses from the stacks at the end of an output file, which becomes shorter. */

@@ -2,7 +2,7 @@
 import { timesOf } from '../../harness/experiment/amounts.ts';
 import type { SweepHeader } from '../../harness/files/sweep-file.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
-import { numbersOf, WAIT_KEY } from '../../harness/sweep/numbers.ts';
+import { numbersOf } from '../../harness/sweep/numbers.ts';
 import { variedNumber } from '../compare/varied-number.ts';
 
 type Cells = Map<string, number | undefined>;
@@ -36,8 +36,6 @@ export class NumberColumns {
   appendTo([heading = [], ...table]: readonly (string | number)[][]): (string | number)[][] {
     const all = new Set<string>();
     for (const { cells } of this.rows) for (const name of cells.keys()) all.add(name);
-    // The newest column stays last, even if a later row has brought another counter.
-    if (all.delete(WAIT_KEY)) all.add(WAIT_KEY);
     const names = [...all].filter((name) => !heading.includes(name));
     return [
       [...heading, ...names],

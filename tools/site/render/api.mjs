@@ -149,12 +149,7 @@ const names = project.children.flatMap((module) =>
     ),
   ]
     .filter((one) => !one.kindOf(ReflectionKind.Reference) && router.hasUrl(one))
-    .map((one) => ({
-      module: module.name,
-      name: one.name,
-      kind: ReflectionKind[one.kind],
-      url: `api/${router.getFullUrl(one)}`,
-    })),
+    .map((one) => ({ name: one.name, url: `api/${router.getFullUrl(one)}` })),
 );
 writeFileSync(path.join(out, 'names.json'), JSON.stringify(names));
 if (app.logger.hasErrors()) process.exit(1);
