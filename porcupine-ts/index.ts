@@ -11,7 +11,6 @@ export { allIsolationLevels } from './levels/transactions/isolation-level.ts';
 export { parseJsonExactly } from './formats/exact-numbers.ts';
 export { formatOf, transactionModelOf } from './formats/format-of.ts';
 export type { HistoryLineMetadata } from './formats/history-line.ts';
-export { historyFormats } from './formats/parse-history.ts';
 export { siftJsonl } from './formats/sift-jsonl.ts';
 export { models } from './models/index.ts';
 export { startingFrom, stateOfKey } from './models/initial-state.ts';

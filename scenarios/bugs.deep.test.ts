@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { bugsOf } from '../framework/harness/pack/pack.ts';
 import { packs } from './catalogue.ts';
-import { proveBug } from '../tools/testing/prove-bug.ts';
+import { proveBug } from './testing/prove-bug.ts';
 
 /**
  * The maximum number of seeds for catching a bug. It is higher than in the other tests, which

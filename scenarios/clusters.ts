@@ -32,8 +32,7 @@ export function toleranceOf(
     maxRoundTripMs: requestDelayMs[1],
     slowNetwork: SLOW_NETWORK,
     // Without check-quorum and pre-vote, a correct Raft can stall under a one-way cut.
-    covers: () => ['mild faults', 'clocks', 'disk errors'],
-    coversPauses: true,
+    covers: () => ['pauses', 'mild faults', 'clocks', 'disk errors'],
     excused({ down, cutOff }) {
       const lost = [...down, ...cutOff];
       const isTolerated =

@@ -8,7 +8,7 @@ import { Registry } from '../framework/harness/pack/registry.ts';
 import { gradedTests } from '../tools/grade/grading.ts';
 import { loadUserCode, type UserCode } from '../framework/harness/user-code/node-user-code.ts';
 import { packageFile } from '../framework/harness/files/node-package-file.ts';
-import { findDiscrepancies } from '../tools/testing/broken-code.ts';
+import { findDiscrepancies } from './testing/broken-code.ts';
 import { runScenario } from '../tools/testing/run-scenario.ts';
 import { packs } from './catalogue.ts';
 import { userModules } from './node-catalogue.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { historyFormats, models } from '../../porcupine-ts/index.ts';
+import { models, type HistoryFormat } from '../../porcupine-ts/index.ts';
 import { MAIN, run } from '../testing/built-command.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-start-'));
@@ -91,8 +91,14 @@ test('check loads the checker and its output code, but not the simulator', () =>
 });
 
 test('its help names every model and every format', async () => {
+  const formats: Record<HistoryFormat, true> = {
+    jsonl: true,
+    jepsen: true,
+    'porcupine-kv': true,
+    textbook: true,
+  };
   const { out } = await run('check --help-all', { cwd: folder });
 
   for (const name of Object.keys(models)) expect(out).toMatch(new RegExp(`^  ${name} {2}`, 'm'));
-  for (const name of Object.keys(historyFormats)) expect(out).toContain(`"${name}"`);
+  for (const name of Object.keys(formats)) expect(out).toContain(`"${name}"`);
 });

@@ -11,17 +11,6 @@ import { parsePorcupineKv } from './porcupine-kv.ts';
 import { openRecorded, readRecorded } from './recorded/recorded-file.ts';
 import { parseTextbook } from './textbook.ts';
 
-/** The supported file formats, each with a description. */
-export const historyFormats: Readonly<Record<HistoryFormat, string>> = {
-  jsonl:
-    "one JSON object per line, for any model: Faultlab's history lines or flat key/value " +
-    'lines, also with other field names, in a list, or as CSV',
-  jepsen:
-    'Jepsen and Maelstrom output: history.edn, history.txt, the log, or the same events in JSON',
-  'porcupine-kv': "the EDN logs of Porcupine's key/value test data, for the model append",
-  textbook: 'one line per client, as in "P1: W(x)1" or "C1: |--Wx1--|", for the model register',
-};
-
 /** Name of a file format. */
 export type HistoryFormat = 'jsonl' | 'jepsen' | 'porcupine-kv' | 'textbook';
 

@@ -1,10 +1,8 @@
-import { type Env, pack, worldKeyOf } from '../../sim/index.ts';
+import { type Env, pack } from '../../sim/index.ts';
+import type { NodeEnv } from '../../sim/machine/incarnation-env.ts';
 import { synchronous } from '../factory.ts';
 import type { MakeRsm, Rsm, RsmHost, StateMachine, SubmitResult } from '../rsm/contract.ts';
 import { Replica } from '../rsm/replica.ts';
-
-/** The key that all servers with a mock `env` share. */
-const NO_WORLD = {};
 
 /**
  * An ideal replacement for Raft and the replicated state machine, for testing services and for
@@ -29,7 +27,7 @@ export function perfectRsm(latencyMs: number): MakeRsm {
     return logs.get(cluster)!;
   };
   const make: MakeRsm = (env: Env, { me, peers }: RsmHost, machine: StateMachine): Rsm => {
-    const log = logOf(worldKeyOf(env) ?? NO_WORLD, peers.map(({ id }) => id).join());
+    const log = logOf((env as NodeEnv)['self'].kernel, peers.map(({ id }) => id).join());
     const replica = new Replica(env.id, machine);
     /** Applies all new log entries, and returns the result of the last one. */
     const catchUp = (): unknown => {

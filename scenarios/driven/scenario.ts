@@ -106,7 +106,6 @@ export function drivenScenario<S extends ParamsSchema, L extends Layers>(
     params: params.extend({
       callTimeoutMs: limit.default(callTimeoutMs).describe('time within which a call must return'),
       limitsEachCall: z.boolean().default(false).describe('apply callTimeoutMs to each call'),
-      revision: z.int().default(2).describe('has no effect, but stored plans contain it'),
       timeoutMs: limit.default(600_000).describe('time within which the test must end'),
       calls: z.array(recordedCall).default([]).describe("the test's calls"),
       callbacks: z

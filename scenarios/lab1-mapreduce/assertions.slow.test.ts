@@ -24,7 +24,7 @@ import {
   findDiscrepancies,
   withTitles,
   type BrokenCase,
-} from '../../tools/testing/broken-code.ts';
+} from '../testing/broken-code.ts';
 import { bulkPorts } from './bulk.ts';
 
 const registry = new Registry(packs);

@@ -19,7 +19,7 @@ import {
 import { packs } from '../catalogue.ts';
 import { lab2Edits } from '../testing/wrong-solutions/lab2.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';
-import { findDiscrepancies, withTitles, type BrokenCase } from '../../tools/testing/broken-code.ts';
+import { findDiscrepancies, withTitles, type BrokenCase } from '../testing/broken-code.ts';
 
 const registry = new Registry(packs);
 

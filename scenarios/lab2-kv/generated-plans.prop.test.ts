@@ -10,7 +10,7 @@ import {
   plans,
   type CodeUnderTest,
 } from '../../tools/testing/index.ts';
-import { drawing, eachKind, passing, ActivityTotals } from '../../tools/testing/passing-plans.ts';
+import { drawing, eachKind, passing, ActivityTotals } from '../testing/passing-plans.ts';
 
 const registry = new Registry(packs);
 const kv = registry.scenario('kv/chaos');

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';
 import { bearableKinds } from '../../tools/testing/index.ts';
-import { drawing, eachKind, passing, ActivityTotals } from '../../tools/testing/passing-plans.ts';
+import { drawing, eachKind, passing, ActivityTotals } from '../testing/passing-plans.ts';
 import { raftPlans } from './testing/raft-plans.ts';
 import { forSomeSeed } from '../testing/some-seed.ts';
 

@@ -35,7 +35,7 @@ import type { Env } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';
 import type { Verdict } from '../../framework/harness/judge/verdict.ts';
-import { findDiscrepancies, withTitles, type BrokenCase } from '../../tools/testing/broken-code.ts';
+import { findDiscrepancies, withTitles, type BrokenCase } from '../testing/broken-code.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 
 const registry = new Registry(packs);

@@ -28,7 +28,7 @@ import { replicatedClerkRules } from '../../kvsrv/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';
-import { findDiscrepancies, withTitles, type BrokenCase } from '../../tools/testing/broken-code.ts';
+import { findDiscrepancies, withTitles, type BrokenCase } from '../testing/broken-code.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import type { Lab5Layers } from './cluster.ts';
 

@@ -4,7 +4,7 @@ import { packs } from '../catalogue.ts';
 import type { ClientPlan, Plan } from '../../framework/harness/define/plan.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';
 import { bearableKinds, clientIntents, faultActions, plans } from '../../tools/testing/index.ts';
-import { drawing, eachKind, passing, ActivityTotals } from '../../tools/testing/passing-plans.ts';
+import { drawing, eachKind, passing, ActivityTotals } from '../testing/passing-plans.ts';
 
 const registry = new Registry(packs);
 const chaos = registry.scenario('shardkv/chaos-3');

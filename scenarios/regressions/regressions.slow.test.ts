@@ -76,10 +76,10 @@ describe('the plans of earlier releases', () => {
     const nearby = own.result.verdict === 'pass' ? (await searchNearby(search)).found : own;
     // No variation of the plan of R8 fails, but the sweep that the warning advises does.
     const failed = nearby ?? (await withBug(makePlan(registry.scenario(plan.scenario), '1')));
-    const { verdict, warnings } = (await run(plan)).result;
+    const { verdict, oldPlan } = (await run(plan)).result;
 
     expect(failed.result.verdict).toBe(expected.verdict);
     expect(verdict).toBe('pass');
-    expect(warnings).toContainEqual(expect.stringContaining('whose simulator differed'));
+    expect(oldPlan?.faultlab).toBe(plan.faultlab);
   });
 });

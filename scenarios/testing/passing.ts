@@ -6,7 +6,7 @@ import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { Target } from '../../framework/harness/load/node-target.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import { summarise } from '../../framework/harness/sweep/tally.ts';
-import { runReference } from '../../tools/testing/broken-code.ts';
+import { runReference } from './broken-code.ts';
 import { userModules } from '../node-catalogue.ts';
 import { registry } from './caught.ts';
 

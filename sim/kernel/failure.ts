@@ -91,8 +91,3 @@ export function placeOf({ node, incarnation, timeUs }: Failure): string {
   const who = node === undefined ? '' : `${node}#${incarnation ?? 0} `;
   return `${who}at ${formatUs(timeUs)}`;
 }
-
-/** Formats a failure as one line: `n2#3 at 6.412000 s, event 18442: message`. */
-export function describeFailure(failure: Failure): string {
-  return `${placeOf(failure)}, event ${failure.event}: ${failure.message}`;
-}

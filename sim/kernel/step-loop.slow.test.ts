@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
-import { describeFailure, MAX_EVENTS_AT_ONE_INSTANT, World, type Host } from '../index.ts';
+import { MAX_EVENTS_AT_ONE_INSTANT, World, type Host } from '../index.ts';
+import { describeFailure } from '../testing/describe-failure.ts';
 
 const immediate = setImmediate;
 

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
-import { describeFailure, World, type Env } from '../index.ts';
+import { World, type Env } from '../index.ts';
+import { describeFailure } from '../testing/describe-failure.ts';
 
 async function failureOf(sleep: (env: Env) => unknown): Promise<string | undefined> {
   const world = new World(1, { host: nodeHost() });

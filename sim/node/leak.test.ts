@@ -1,7 +1,8 @@
 import * as fs from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
-import { describeFailure, InvariantViolation, World, type Env, type Program } from '../index.ts';
+import { InvariantViolation, World, type Env, type Program } from '../index.ts';
+import { describeFailure } from '../testing/describe-failure.ts';
 
 const realTimeout = setTimeout;
 const pause = (ms: number): Promise<void> => new Promise((resolve) => realTimeout(resolve, ms));

@@ -5,7 +5,7 @@ import type { JsonObject } from '../../framework/harness/define/plan.ts';
 import type { Figure, FigureCurve, Pack, Scenario } from '../../framework/harness/index.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { overSeeds, runScenario } from '../../tools/testing/index.ts';
-import { catchBug } from '../../tools/testing/prove-bug.ts';
+import { catchBug } from '../../scenarios/testing/prove-bug.ts';
 import { measureFigure } from './measure-figure.ts';
 import { isExpected } from '../../framework/report/figure/measured.ts';
 

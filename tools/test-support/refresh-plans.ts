@@ -5,8 +5,7 @@ import type { Pack } from '../../framework/harness/pack/pack.ts';
 import type { Plan } from '../../framework/harness/define/plan.ts';
 import { parseRegression, type Regression } from '../../framework/harness/files/regression-file.ts';
 import { compareWithSaved } from '../../framework/harness/regression/saved-failure.ts';
-import { VERSION } from '../../framework/harness/define/version.ts';
-import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { openPlan } from '../../framework/harness/define/stored-plan.ts';
 import { writeRegression } from '../../framework/report/store/node-regression-file.ts';
 import { registry } from '../../scenarios/testing/caught.ts';
 import { isReadable } from '../../scenarios/testing/readable-plan.ts';
@@ -30,9 +29,7 @@ export async function refreshPlan(file: string, selected: readonly Pack[]): Prom
   const saved = parseRegression(readFileSync(file, 'utf8'), file);
   if (!selected.includes(packNamed(saved.plan.scenario)!)) return [];
   if (!(await passesWithoutBug(saved))) return [`the reference implementation fails ${file}`];
-  if (await failsAsExpected(saved)) return [];
-  if (isFrozen(file))
-    return [`${file} no longer fails as saved, so users' stored plans have changed too`];
+  if (isFrozen(file) || (await failsAsExpected(saved))) return [];
   const found = await findAgain(saved);
   if (found === undefined)
     return [`${file} no longer fails as saved, and the search found no small plan that does`];
@@ -41,17 +38,16 @@ export async function refreshPlan(file: string, selected: readonly Pack[]): Prom
 }
 
 /**
- * Saves a regression of an earlier release as a plan of this one, so that it tests today's code.
+ * Saves a regression of an earlier release as a plan of this one, so that it is not old.
  * It must still fail as expected, and the reference implementation must pass it.
  * @returns the problems that need a person
  */
 export async function restampPlan(file: string, selected: readonly Pack[]): Promise<string[]> {
   const saved = parseRegression(readFileSync(file, 'utf8'), file);
-  const { scenario, faultlab, seed, params } = saved.plan;
-  if (isFrozen(file) || faultlab === VERSION || !selected.includes(packNamed(scenario)!)) return [];
-  // The fields and parameters that the plan lacks would select the earlier behaviour.
-  const today = makePlan(registry.scenario(scenario), seed, { params });
-  const plan = { ...today, ...saved.plan, faultlab: VERSION, params: today.params };
+  const { scenario } = saved.plan;
+  if (isFrozen(file) || !selected.includes(packNamed(scenario)!)) return [];
+  const { plan, old } = openPlan(registry.scenario(scenario), saved.plan);
+  if (old === undefined) return [];
   const restamped = { ...saved, plan };
   if (!(await failsAsExpected(restamped)) || !(await passesWithoutBug(restamped)))
     return [`${file} does not hold with today's behaviour, so save a new plan in its place`];

@@ -10,7 +10,6 @@ import {
   type TestSettings,
 } from '../../framework/harness/files/regression-file.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
-import { otherWorldWarning } from '../../framework/harness/define/stored-plan.ts';
 import { checkFixed } from '../../framework/harness/regression/check-fixed.ts';
 import { misfitTexts } from '../../framework/harness/regression/misfits.ts';
 import {
@@ -200,14 +199,13 @@ async function replay(
   const run = await runUnchecked(scenario, plan, code);
   const runOther = (other: Plan): Promise<Run> => runInTest(scenario, other, code);
   const misfits = await misfitTexts(run, runOther);
-  const warning = otherWorldWarning(scenario, plan);
-  if (warning !== undefined) misfits.push(warning);
   if (!isAsExpected(run.result)) {
     const advice = 'If the protocol need not tolerate its faults, delete the file.';
     const notes = misfits.map((text) => `Note that ${text}.\n`).join('');
     return { failure: `The regression ${file} fails. ${advice}\n${notes}${failureText(run)}`, run };
   }
-  for (const text of misfits) warnOnce(`${file}: ${text}`);
+  const cautions = run.result.oldPlan ? run.result.warnings! : [];
+  for (const text of [...cautions, ...misfits]) warnOnce(`${file}: ${text}`);
   const { tried, failure } = await checkFixed({
     file,
     passed: run,

@@ -1,7 +1,6 @@
 import { basename } from 'node:path';
 import pc from 'picocolors';
 import type { TraceLevel } from '../../../sim/index.ts';
-import { VERSION } from '../../../framework/harness/define/version.ts';
 import type { ExpectedFailure } from '../../../framework/harness/files/regression-file.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 import {
@@ -169,23 +168,24 @@ function comparison(stored: ExpectedFailure, result: RunResult): string {
   const match = compareWithSaved(stored, result);
   if (match === 'same failure')
     return '   This is the same failure as when the regression was saved.';
-  if (result.verdict === 'pass') return '   The saved failure no longer occurs.';
+  if (result.verdict === 'pass') {
+    return result.oldPlan
+      ? '   This run does not have the saved failure.'
+      : '   The saved failure no longer occurs.';
+  }
   const { verdict, signature } = stored;
   if (match === 'same check') {
     return `   The same check fails as when the regression was saved (signature: ${signature}).`;
   }
-  return pc.yellow(`   The saved failure no longer occurs (${verdict}, signature: ${signature}).`);
+  return pc.yellow(`   This is not the saved failure (${verdict}, signature: ${signature}).`);
 }
 
 /** @param tried the number of variations of the regression's plan that have passed too */
 function printRegressionOutcome(
   expected: ExpectedFailure,
-  { plan, result }: JobReport,
+  { result }: JobReport,
   tried: number,
 ): void {
   print(comparison(expected, result));
   if (tried > 0) print(`   None of ${counted(tried, 'variation')} of its plan has it either.`);
-  const savedBy = plan?.faultlab ?? VERSION;
-  if (result.verdict === 'pass' && savedBy !== VERSION)
-    print(`   Faultlab has changed from ${savedBy} to ${VERSION}. Sweep to try other seeds.`);
 }

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { Registry } from '../../../framework/harness/pack/registry.ts';
-import { spelled, titleOf } from '../../../framework/report/text/run.ts';
+import { spelled, titleOf, warningLines } from '../../../framework/report/text/run.ts';
 import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
 import {
@@ -100,6 +100,8 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     }
     const report = await runForPage(runs, job, window).catch(blaming(file));
     if (report === undefined) return runs.reportInterruptedJob(job);
+    if (report.result.oldPlan)
+      for (const line of warningLines(report.result.warnings, '')) warn(line);
     const drift = isOtherCode ? undefined : driftOf(recorded, report);
     // The seed of a plan from another version may now produce another run.
     const hasSavedCommand = drift === undefined && !isOtherCode && recorded?.faultlab === VERSION;

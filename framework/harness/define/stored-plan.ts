@@ -2,12 +2,16 @@
  * Opens the plans and links of earlier releases. This module changes only their data. They then run
  * in today's simulator, and no other module may ask which release has made a plan.
  */
-import type { JsonObject, Plan } from './plan.ts';
+import { z } from 'zod';
+import { canonicalJson } from '../../../sim/network/canonical-json.ts';
+import type { Json, JsonObject, Plan } from './plan.ts';
+import type { Scenario } from './scenario.ts';
+import { VERSION } from './version.ts';
 
 /** The last release that has changed the run of a stored plan. Raise it with each such change. */
 export const SAME_RUNS_SINCE = '0.18.0';
 
-/** Options whose default has changed, and the values that a plan or link without them had. */
+/** Parameters that were added in a release, and the values that give the run without them. */
 const FORMER_DEFAULTS: readonly (readonly [until: string, scenarios: RegExp, JsonObject])[] = [
   ['0.5.0', /^raft\//, { polls: true }],
   ['0.5.0', /^(raft|kvraft|shardkv)\/(?!hour)/, { persister: 'files' }],
@@ -15,18 +19,101 @@ const FORMER_DEFAULTS: readonly (readonly [until: string, scenarios: RegExp, Jso
   ['0.12.0', /^farm\//, { rejoins: false }],
 ];
 
-/** Parameters and fields that only selected an earlier behaviour. Each is now always true. */
-const RETIRED_PARAMS = new Set([
-  ...['crashInReduce', 'lateReplies', 'followerMayLag'],
-  ...['adaptsRetries', 'usesLateEpochs', 'numbersChanges'],
+/** Settings that no longer exist, with the value that describes today's behaviour. */
+const RETIRED: ReadonlyMap<string, Json> = new Map<string, Json>([
+  ['adaptsRetries', true],
+  ['adaptsTimeouts', true],
+  ['crashInReduce', true],
+  ['fastSaves', true],
+  ['followerMayLag', true],
+  ['lateReplies', true],
+  ['numbersChanges', true],
+  ['revision', 2],
+  ['usesLateEpochs', true],
 ]);
-const RETIRED_FIELDS = new Set(['fastSaves', 'adaptsTimeouts']);
 
-/** The parts of a scenario that a migration needs. */
-interface StoredScenario {
-  readonly name: string;
-  readonly params: { readonly shape: object };
-  readonly formerDefaults?: JsonObject | undefined;
+type StoredScenario = Pick<
+  Scenario,
+  'name' | 'params' | 'formerDefaults' | 'sizes' | 'lighterParams'
+>;
+
+/** The reasons why the run of a stored plan may differ from the one that was saved. */
+export interface OldPlan {
+  /** The version that has saved the plan, if it precedes `SAME_RUNS_SINCE`. */
+  readonly faultlab?: string | undefined;
+  /** The plan's settings that no longer exist and that today's behaviour contradicts. */
+  readonly retired: JsonObject;
+  /** The parameters that a sweep needs in order to draw plans like this one. */
+  readonly params: JsonObject;
+}
+
+/** Returns a stored plan as today's version would write it, and why it is old, if it is. */
+export function openPlan(scenario: StoredScenario, stored: Plan): { plan: Plan; old?: OldPlan } {
+  const { faultlab, experiment, otherOptions } = stored;
+  const migrated = <T extends Pick<Plan, 'params'>>(part: T): T => ({
+    ...part,
+    params: withoutRetired(scenario, part.params),
+  });
+  const former = { ...scenario.formerDefaults, ...formerDefaults(scenario, faultlab) };
+  const plan = migrated({
+    ...stored,
+    faultlab: VERSION,
+    params: { ...former, ...stored.params },
+    ...(experiment && { experiment: migrated(experiment) }),
+    ...(otherOptions && { otherOptions: migrated(otherOptions) }),
+  });
+  const isOld = isBefore(faultlab, SAME_RUNS_SINCE);
+  const retired = filtered(
+    stored.params,
+    (name, value) => isRetired(scenario, name) && value !== RETIRED.get(name),
+  );
+  if (!isOld && Object.keys(retired).length === 0) return { plan };
+  const params = filtered(plan.params, (name, value) => isChosen(scenario, name, value));
+  return { plan, old: { ...(isOld && { faultlab }), retired, params } };
+}
+
+/** Moves the two retired settings that were fields of a plan's JSON into its parameters. */
+export function withRetiredAsParams(stored: unknown): unknown {
+  if (typeof stored !== 'object' || stored === null || Array.isArray(stored)) return stored;
+  const { fastSaves, adaptsTimeouts, ...plan } = stored as JsonObject;
+  if (fastSaves !== false && adaptsTimeouts !== false) return plan;
+  const retired = filtered({ fastSaves, adaptsTimeouts } as JsonObject, (_, on) => on === false);
+  return { ...plan, params: { ...retired, ...(plan['params'] as JsonObject) } };
+}
+
+/** The field in which the run spec of an old link records the version that has first shared it. */
+export interface LinkOrigin {
+  /** The version that has first shared the run. Default: the current version. */
+  readonly faultlab?: string | undefined;
+}
+
+/**
+ * Records in a link's spec that it is old, so that it still says so when it is shared again.
+ * @param sharedBy the version that has written the link
+ */
+export function withOrigin<S extends LinkOrigin>(spec: S, sharedBy: string): S {
+  // Before specs had a version, two flags marked those that had been shared again.
+  const { hasFormerDefaults, fastSaves, ...others } = spec as S & JsonObject;
+  const flagged = hasFormerDefaults === true ? '0.4.0' : fastSaves === false ? '0.11.0' : undefined;
+  const faultlab = spec.faultlab ?? flagged ?? sharedBy;
+  return { ...others, ...(isBefore(faultlab, SAME_RUNS_SINCE) && { faultlab }) } as S;
+}
+
+/**
+ * Draws the plan of a link, which omits the parameters that had their default when it was shared.
+ * @param draw draws today's plan with the given parameters
+ */
+export function drawLinkedPlan(
+  scenario: StoredScenario,
+  { faultlab = VERSION }: LinkOrigin,
+  params: JsonObject,
+  draw: (params: JsonObject) => Plan,
+): Plan {
+  // A scenario's own `formerDefaults` have no version, but that field is as old as 0.5.0.
+  const own = isBefore(faultlab, '0.5.0') && scenario.formerDefaults;
+  const given = { ...own, ...formerDefaults(scenario, faultlab), ...params };
+  const plan = draw(withoutRetired(scenario, given));
+  return { ...plan, faultlab, params: { ...given, ...plan.params } };
 }
 
 /** Returns a number that orders releases. Text that is not a version counts as the newest. */
@@ -39,61 +126,31 @@ function isBefore(version: string, release: string): boolean {
   return rankOf(version) < rankOf(release);
 }
 
-/** Returns the warning for a plan whose run may not be the saved one, or undefined. */
-export function otherWorldWarning(
-  { params: { shape } }: StoredScenario,
-  { faultlab, params }: Plan,
-): string | undefined {
-  const retired = [...RETIRED_PARAMS].find((name) => params[name] === false && !(name in shape));
-  if (!isBefore(faultlab, SAME_RUNS_SINCE) && retired === undefined) return undefined;
-  const cause =
-    retired === undefined
-      ? `is from Faultlab ${faultlab}, whose simulator differed`
-      : `sets ${retired}=false, which no longer exists`;
-  return (
-    `this plan ${cause}, so this may not be the saved run, and a pass does not show that a ` +
-    'failure is fixed; sweep to try other seeds'
-  );
+function formerDefaults({ name, params }: StoredScenario, version: string): JsonObject {
+  const values = FORMER_DEFAULTS.filter(
+    ([until, scenarios]) => isBefore(version, until) && scenarios.test(name),
+  ).flatMap(([, , former]) => Object.entries(former));
+  return Object.fromEntries(values.filter(([key]) => key in params.shape));
 }
 
-/** Returns the JSON of a stored plan without the fields that no longer exist. */
-export function withoutRetiredFields(stored: unknown): unknown {
-  if (typeof stored !== 'object' || stored === null || Array.isArray(stored)) return stored;
-  return Object.fromEntries(Object.entries(stored).filter(([name]) => !RETIRED_FIELDS.has(name)));
+function isRetired({ params }: StoredScenario, name: string): boolean {
+  return RETIRED.has(name) && !(name in params.shape);
 }
 
-/** Returns the parameters of a link, which omits those that had their default. */
-export function linkedParams(
-  { name, params: { shape } }: StoredScenario,
-  faultlab: string,
-  params: JsonObject,
-): JsonObject {
-  const former = FORMER_DEFAULTS.filter(
-    ([until, scenarios]) => isBefore(faultlab, until) && scenarios.test(name),
-  ).flatMap(([, , values]) => Object.entries(values).filter(([key]) => key in shape));
-  const kept = Object.entries(params).filter(([key]) => key in shape || !RETIRED_PARAMS.has(key));
-  return Object.fromEntries([...former, ...kept]);
+function withoutRetired(scenario: StoredScenario, params: JsonObject): JsonObject {
+  return filtered(params, (name) => !isRetired(scenario, name));
 }
 
-/** Returns the parameters of a stored plan, as today's scenario takes them. */
-export function migratedParams(scenario: StoredScenario, { faultlab, params }: Plan): JsonObject {
-  return { ...scenario.formerDefaults, ...linkedParams(scenario, faultlab, params) };
+/** Returns true if a value is neither today's default nor one that shrinking may have set. */
+function isChosen(scenario: StoredScenario, name: string, value: Json): boolean {
+  const { params, sizes = [], lighterParams = [] } = scenario;
+  const field = params.shape[name];
+  const usual = field && z.safeParse(field, undefined).data;
+  if (sizes.includes(name) && Number(value) < Number(usual)) return false;
+  const unchosen = [usual, ...lighterParams.map((lighter) => lighter[name])];
+  return unchosen.every((one) => canonicalJson(one) !== canonicalJson(value));
 }
 
-/** The fields in which the run spec of a link records the version that has first shared it. */
-export interface LinkOrigin {
-  /** The version that has first shared the run. Default: the current version. */
-  readonly faultlab?: string | undefined;
-  /** In an earlier link, true stands for `faultlab: '0.4.0'`. */
-  readonly hasFormerDefaults?: boolean | undefined;
-  /** In an earlier link, false stands for `faultlab: '0.11.0'`. */
-  readonly fastSaves?: boolean | undefined;
-}
-
-/** Records in a link's spec that it is from another simulator, so that it can be shared again. */
-export function withOrigin<S extends LinkOrigin>(spec: S, sharedBy: string): S {
-  const { hasFormerDefaults, fastSaves, ...others } = spec;
-  const flagged = hasFormerDefaults === true ? '0.4.0' : fastSaves === false ? '0.11.0' : undefined;
-  const faultlab = spec.faultlab ?? flagged ?? sharedBy;
-  return { ...others, ...(isBefore(faultlab, SAME_RUNS_SINCE) && { faultlab }) } as S;
+function filtered(values: JsonObject, keeps: (name: string, value: Json) => boolean): JsonObject {
+  return Object.fromEntries(Object.entries(values).filter(([name, value]) => keeps(name, value)));
 }

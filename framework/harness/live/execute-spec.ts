@@ -2,8 +2,7 @@ import { checkBudget, PlanError } from '../../../sim/index.ts';
 import { describeTarget } from '../../../sim/faults/target.ts';
 import { withBug } from '../define/implementation.ts';
 import type { Plan } from '../define/plan.ts';
-import { linkedParams } from '../define/stored-plan.ts';
-import { VERSION } from '../define/version.ts';
+import { drawLinkedPlan } from '../define/stored-plan.ts';
 import { UnknownNameError, type Registry } from '../pack/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { KnownBug } from '../define/known-bug.ts';
@@ -184,10 +183,9 @@ function planOf(code: LoadedCode, spec: RunSpec): Plan {
   if (plan !== undefined) return plan;
   try {
     const asked = spec.experiment && overridesOf(spec.experiment);
-    const { scenario } = code;
-    const faultlab = spec.faultlab ?? VERSION;
-    const params = linkedParams(scenario, faultlab, { ...asked?.params, ...spec.params });
-    return { ...code.draw(seed, { ...asked, ...world, params }), faultlab };
+    return drawLinkedPlan(code.scenario, spec, { ...asked?.params, ...spec.params }, (params) =>
+      code.draw(seed, { ...asked, ...world, params }),
+    );
   } catch (error) {
     throw new RunSpecError(error instanceof Error ? error.message : String(error));
   }

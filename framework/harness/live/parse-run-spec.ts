@@ -57,8 +57,6 @@ const schema: z.ZodType<RunSpec> = z.strictObject({
   bug: z.string().optional(),
   specimen: z.string().optional(),
   faultlab: z.string().optional(),
-  hasFormerDefaults: z.boolean().optional(),
-  fastSaves: z.boolean().optional(),
   params: z.record(z.string(), z.json()).optional(),
   world: z.strictObject(Object.fromEntries(worldChoices.map((name) => [name, choice]))).optional(),
   edits: z

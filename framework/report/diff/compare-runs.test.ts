@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { kvChaos } from '../../../scenarios/lab2-kv/kv-chaos.ts';
 import { makePlan } from '../../harness/run/make-plan.ts';
 import { Trace } from '../../../sim/index.ts';
-import { steppedRun } from '../../../tools/testing/stepped-run.ts';
+import { steppedRun } from '../testing/stepped-run.ts';
 import type { SteppedRun } from '../step/stepper.ts';
 import { widthOf } from '../text/fold.ts';
 import { compareRuns, type Comparison } from './compare-runs.ts';

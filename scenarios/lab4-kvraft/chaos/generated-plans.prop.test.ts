@@ -5,12 +5,7 @@ import type { Plan } from '../../../framework/harness/define/plan.ts';
 import { withBug } from '../../../framework/harness/define/implementation.ts';
 import { Registry } from '../../../framework/harness/pack/registry.ts';
 import { bearableKinds, clientIntents, faultActions, plans } from '../../../tools/testing/index.ts';
-import {
-  drawing,
-  eachKind,
-  passing,
-  ActivityTotals,
-} from '../../../tools/testing/passing-plans.ts';
+import { drawing, eachKind, passing, ActivityTotals } from '../../testing/passing-plans.ts';
 
 const registry = new Registry(packs);
 const chaos = registry.scenario('kvraft/chaos-3');

@@ -21,11 +21,7 @@ import { closedGroup } from '../../../shardkv/testing/closed-group.ts';
 import { packs } from '../../catalogue.ts';
 import { Registry } from '../../../framework/harness/pack/registry.ts';
 import { withCtrlerPort, withCtrlerRule, withGroup } from '../bugs/parts.ts';
-import {
-  type BrokenCase,
-  findDiscrepancies,
-  withTitles,
-} from '../../../tools/testing/broken-code.ts';
+import { type BrokenCase, findDiscrepancies, withTitles } from '../../testing/broken-code.ts';
 import { expectPass, results } from '../../testing/passing.ts';
 import { experiments } from './experiments.ts';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
-import { serveSite, type ServedSite } from '../../site/node-serve.ts';
+import { serveSite, type ServedSite } from '../../site/testing/node-serve.ts';
 // This module declares the value that `describePages` injects.
 import '../../viewer/testing/browser-setup.ts';
 import { writeIde } from '../node-build.ts';

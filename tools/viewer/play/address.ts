@@ -3,6 +3,7 @@ import { withOrigin } from '../../../framework/harness/define/stored-plan.ts';
 import type { RunResult } from '../../../framework/harness/judge/result.ts';
 import { VERSION } from '../../../framework/harness/define/version.ts';
 import { withCurrentNames, type RunSpec } from '../../../framework/harness/pack/run-spec.ts';
+import { oldPlanWarnings } from '../../../framework/report/old-plan.ts';
 import { fromBase64, gunzipped, gzipped } from '../load/gzip.ts';
 
 /**
@@ -100,19 +101,18 @@ export async function decodeRun(encoded: string): Promise<SharedRun> {
   return { faultlab, wish: withCurrentNames(withOrigin(wish, faultlab)), digest };
 }
 
-/**
- * Returns the warnings about a shared link's run: that its digest differs from the link's, and
- * those of the run itself if another version has made the link.
- */
-export function linkWarnings(
-  { faultlab, wish, ...sent }: SharedRun,
-  { digest, warnings = [] }: Pick<RunResult, 'digest' | 'warnings'>,
-): readonly string[] {
-  const isOwnVersion = faultlab === VERSION;
-  const cause = isOwnVersion
-    ? 'The code may have changed since the link was made'
-    : `The link was made by Faultlab ${faultlab}, and this is ${VERSION}`;
-  const mismatch = `This run differs from the one that was shared. ${cause}.`;
-  const isOwnRun = isOwnVersion && wish.faultlab === undefined;
-  return [...(sent.digest === digest ? [] : [mismatch]), ...(isOwnRun ? [] : warnings)];
+/** Returns the warnings about a shared link's run, if its digest differs from the link's. */
+export function linkWarnings({ faultlab, wish, digest }: SharedRun, result: RunResult): string[] {
+  if (digest === result.digest) return [];
+  const cause =
+    faultlab === VERSION
+      ? 'The code may have changed since the link was made'
+      : `The link was made by Faultlab ${faultlab}, and this is ${VERSION}`;
+  const code = { ...wish.world, scenario: wish.scenario, bug: wish.bug };
+  return [
+    `This run differs from the one that was shared. ${cause}.`,
+    ...oldPlanWarnings({ plan: wish.plan ?? wish, result }, code, 'link').map(
+      (text) => text.charAt(0).toUpperCase() + text.slice(1),
+    ),
+  ];
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';
-import { packs } from '../../scenarios/catalogue.ts';
+import { packs } from '../catalogue.ts';
 import { proveBug } from './prove-bug.ts';
 
 const registry = new Registry(packs);

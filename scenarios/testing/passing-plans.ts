@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import type { Plan } from '../../framework/harness/define/plan.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import type { CodeUnderTest } from './node-code-under-test.ts';
-import { runScenario } from './run-scenario.ts';
+import type { CodeUnderTest } from '../../tools/testing/node-code-under-test.ts';
+import { runScenario } from '../../tools/testing/run-scenario.ts';
 
 /** Totals the activity of a property's runs, so that a test can assert that enough happened. */
 export class ActivityTotals {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { packs } from '../../scenarios/catalogue.ts';
+import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';
 import { findDiscrepancies, type BrokenCase } from './broken-code.ts';
 

@@ -1,9 +1,9 @@
 import type { Pack } from '../../framework/harness/pack/pack.ts';
 import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
-import { loadCode } from './node-loader.ts';
-import { SeedsFailed } from './over-seeds.ts';
-import { runUnchecked } from './run-scenario.ts';
+import { loadCode } from '../../tools/testing/node-loader.ts';
+import { SeedsFailed } from '../../tools/testing/over-seeds.ts';
+import { runUnchecked } from '../../tools/testing/run-scenario.ts';
 
 /** Describes how a scenario caught a known bug. */
 export interface CaughtBug {

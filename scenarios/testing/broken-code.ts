@@ -8,7 +8,7 @@ import type { JsonObject, Plan } from '../../framework/harness/define/plan.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
 import type { ViolationClass } from '../../framework/harness/judge/verdict.ts';
-import { runScenario } from './run-scenario.ts';
+import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { storedCheckName } from '../../framework/harness/judge/stored-check-names.ts';
 
 /** Deliberately broken code, and the runs in which to look for its failure. */
