@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import { canonicalJson } from '../../../sim/network/canonical-json.ts';
-import type { Json, JsonObject, Plan } from './plan.ts';
+import type { Json, JsonObject, OldPlan, Plan } from './plan.ts';
 import type { Scenario } from './scenario.ts';
 import { VERSION } from './version.ts';
 
@@ -36,16 +36,6 @@ type StoredScenario = Pick<
   Scenario,
   'name' | 'params' | 'formerDefaults' | 'sizes' | 'lighterParams'
 >;
-
-/** The reasons why the run of a stored plan may differ from the one that was saved. */
-export interface OldPlan {
-  /** The version that has saved the plan, if it precedes `SAME_RUNS_SINCE`. */
-  readonly faultlab?: string | undefined;
-  /** The plan's settings that no longer exist and that today's behaviour contradicts. */
-  readonly retired: JsonObject;
-  /** The parameters that a sweep needs in order to draw plans like this one. */
-  readonly params: JsonObject;
-}
 
 /** Returns a stored plan as today's version would write it, and why it is old, if it is. */
 export function openPlan(scenario: StoredScenario, stored: Plan): { plan: Plan; old?: OldPlan } {
