@@ -1,7 +1,11 @@
 /** Options and help strings that several commands share. */
 import { Option, type Command } from 'commander';
 import { randomInt } from 'node:crypto';
-import { isSeedRange } from '../../framework/harness/define/seed-range.ts';
+import {
+  isSeedRange,
+  parseSeedRange,
+  rangeText,
+} from '../../framework/harness/define/seed-range.ts';
 import { GRADE_ONLY, gradescopeFile, parseReporters } from '../options/reporters.ts';
 import { collect } from '../options/target-options.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
@@ -28,11 +32,14 @@ export function noShrinkOption(): Option {
 
 /**
  * Adds `--seeds`, `--count` and `--seed` to a command that runs a range of seeds. `--seed N` is
- * passed to the command as `--seeds N`.
+ * passed to the command as `--seeds N..N`.
  */
 export function withSeedRange(command: Command, defaultRange: string): Command {
   return command
-    .option('--seeds <from..to>', `range of seeds, or PREFIX/FROM..TO (default: ${defaultRange})`)
+    .option(
+      '--seeds <from..to>',
+      `number or range of seeds, or PREFIX/FROM..TO (default: ${defaultRange})`,
+    )
     .option('--count <n>', 'use seeds 1 to n')
     .addOption(
       new Option('--seed <n>', 'use only this seed, or "random" for a new one').conflicts([
@@ -48,7 +55,7 @@ export function withSeedRange(command: Command, defaultRange: string): Command {
           `--seed: ${command.name()} expects a number, PREFIX/NUMBER or "random", not "${seed}"`,
         );
       }
-      command.setOptionValue('seeds', seed);
+      command.setOptionValue('seeds', rangeText(parseSeedRange(seed)));
     });
 }
 

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import {
   MAX_SEEDS,
-  parseSeedRange,
+  parseSeeds,
   SeedRangeError,
   seedsIn,
   type SeedRange,
@@ -25,10 +25,7 @@ export function seedRange(options: SeedOptions): SeedRange {
   if (options.seeds !== undefined) {
     if (options.count !== undefined)
       throw new UsageError('--seeds cannot be combined with --count; use only one of them');
-    const isCount = /^\d+$/.test(options.seeds);
-    const range = parseRange(
-      isCount ? `1..${parseCount('--seeds', options.seeds)}` : options.seeds,
-    );
+    const range = parseRange(options.seeds);
     return { ...range, prefix: prefix + range.prefix };
   }
   const isTimed = options.duration !== undefined;
@@ -81,7 +78,7 @@ export async function forEachSeed<Options extends EachSeedOptions>(
 
 function parseRange(text: string): SeedRange {
   try {
-    return parseSeedRange(text);
+    return parseSeeds(text);
   } catch (error) {
     if (error instanceof SeedRangeError) throw new UsageError(`--seeds: ${error.message}`);
     throw error;

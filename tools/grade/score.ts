@@ -205,11 +205,13 @@ function verdictOf(
   const onEvents = rows.flatMap((row) =>
     row.lab !== undefined ? [] : (row.stricter?.verdict ?? []),
   );
+  // A lab that was asked for, and that the solution lacks, was not tested.
+  const ofMissing = outcomes.some(({ kind }) => kind === 'noCode') ? ['vacuous' as const] : [];
   const verdict: Verdict = isNondeterministic
     ? 'nondeterministic'
     : rows.length === 0 || passedWithoutOwnCode(verdicts, authorship)
       ? 'vacuous'
-      : worstVerdict([...verdicts, ...onEvents]);
+      : worstVerdict([...verdicts, ...onEvents, ...ofMissing]);
   const compiled = deciding.filter(({ compileErrors }) => compileErrors === undefined);
   const hasCompileErrors = compiled.length < deciding.length;
   const codes = [
@@ -217,7 +219,6 @@ function verdictOf(
     ...compiled.map((row) => row.verdict),
     ...all.flatMap((row) => (row.isUnscored === true ? row : row.stricter)?.verdict ?? []),
   ].map(codeOf);
-  if (outcomes.some(({ kind }) => kind === 'noCode')) codes.push(codeOf('vacuous'));
   const failures = all.flatMap((row) => row.failures.concat(row.stricter?.failures ?? []));
   if (failures.some(({ check }) => check === INTERNAL_ERROR)) codes.push(ExitCode.internal);
   const exitCode = worstExitCode(isInterrupted ? [...codes, ExitCode.interrupted] : codes);

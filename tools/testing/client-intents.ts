@@ -1,4 +1,5 @@
 import * as fc from 'fast-check';
+import { rejectUnknownOptions } from '../../framework/harness/define/misspelled.ts';
 import type { ClientPlan, Intent, JsonObject } from '../../framework/harness/define/plan.ts';
 
 /** Options of {@link clientIntents}. */
@@ -23,6 +24,7 @@ export function clientIntents(
   intent: fc.Arbitrary<Intent>,
   options: ClientIntentsOptions = {},
 ): fc.Arbitrary<ClientPlan[]> {
+  rejectUnknownOptions('clientIntents', options, ['clients', 'intents', 'settings']);
   const { clients = 3, intents: most = 10, settings = fc.constant({}) } = options;
   const intents = fc.array(intent, { maxLength: most, size: 'max' });
   const ids = Array.from({ length: clients }, (_, i) => `c${i}`);

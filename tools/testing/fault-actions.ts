@@ -1,4 +1,5 @@
 import * as fc from 'fast-check';
+import { rejectUnknownOptions } from '../../framework/harness/define/misspelled.ts';
 import type { FaultAction, Messages } from '../../sim/index.ts';
 
 /** The name of a kind of fault, as it appears in the `kind` field of a {@link FaultAction}. */
@@ -88,6 +89,7 @@ export const bearableKinds: readonly FaultKindName[] = [
  * @throws RangeError if there are too few nodes for a kind, or `untilMs` is below 1
  */
 export function faultActions(options: FaultActionOptions): fc.Arbitrary<FaultAction[]> {
+  rejectUnknownOptions('faultActions', options, ['nodes', 'untilMs', 'kinds', 'only', 'most']);
   const { nodes, untilMs, only = {}, most = 5 } = options;
   const { kinds = bearableKinds } = options;
   if (!(untilMs >= 1)) throw new RangeError(`untilMs must be at least 1, got ${untilMs}`);

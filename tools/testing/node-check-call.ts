@@ -57,6 +57,7 @@ export function checkCall(
     Object.keys(options)
       .map((name) => nameProblem(caller, name, scenarios))
       .find(Boolean) ??
+    omissionProblem(caller, options, hasPlan) ??
     codeProblem(options);
   if (problem !== undefined) throw new TypeError(`${caller}: ${problem}`);
   const given = new Map<string, unknown>(Object.entries(options));
@@ -68,7 +69,7 @@ export function checkCall(
     );
   }
   for (const [name, value] of given) {
-    const why = whyIgnored(caller, name, given, hasPlan);
+    const why = whyIgnored(caller, name, hasPlan);
     if (why !== undefined && value !== undefined) warnOnce(`${caller} ignores "${name}", ${why}`);
   }
   if (
@@ -80,16 +81,10 @@ export function checkCall(
   }
 }
 
-function whyIgnored(
-  caller: Caller,
-  name: string,
-  given: ReadonlyMap<string, unknown>,
-  hasPlan: boolean,
-): string | undefined {
+function whyIgnored(caller: Caller, name: string, hasPlan: boolean): string | undefined {
   if (!OPTIONS[caller].includes(name)) return `which is not one of ${OPTIONS[caller].join(', ')}`;
   if (hasPlan && PLAN.includes(name)) return 'because a plan has its own settings';
-  const isOverridden = name === 'layers' && given.get('implementation') !== undefined;
-  return isOverridden ? 'because "implementation" is given too' : undefined;
+  return undefined;
 }
 
 function scenarioProblem(scenario: Scenario): string | undefined {
@@ -103,7 +98,19 @@ function objectProblem(what: string, value: unknown): string | undefined {
   return `${what}: expected an object, got ${inspect(value, { depth: 0 })}`;
 }
 
-/** Only a clear slip is an error, because tests often share one object of options. */
+/** Rejects an option that is valid elsewhere, if ignoring it would leave code or faults untested. */
+function omissionProblem(
+  caller: Caller,
+  { layers, implementation, autoFaults = false }: CodeUnderTest & { readonly autoFaults?: unknown },
+  hasPlan: boolean,
+): string | undefined {
+  if (layers !== undefined && implementation !== undefined)
+    return 'pass only one of "implementation" and "layers"';
+  if (autoFaults === false || hasPlan || OPTIONS[caller].includes('autoFaults')) return undefined;
+  return 'it adds no faults, so "autoFaults" does not apply; use testProperty to search for faults';
+}
+
+/** The option of another function is no error, because tests often share one object of options. */
 function nameProblem(
   caller: Caller,
   name: string,
@@ -114,7 +121,8 @@ function nameProblem(
   if (name === 'invariants') return 'pass withInvariants(scenario, invariants) as the scenario';
   if (name === 'evaluate') return 'pass the loaded code as { implementation }';
   const intended = RENAMED.get(name) ?? intendedName(name, OPTIONS[caller]);
-  if (intended === undefined || !OPTIONS[caller].includes(intended)) return undefined;
+  if (intended === undefined || !OPTIONS[caller].includes(intended))
+    return `unknown option "${name}"; use one of: ${OPTIONS[caller].join(', ')}`;
   return `unknown option "${name}"; did you mean "${intended}"?`;
 }
 

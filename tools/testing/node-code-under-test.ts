@@ -11,7 +11,7 @@ import { warnOnce } from './node-warning.ts';
 export interface CodeUnderTest {
   /** Your replacements for some of the scenario's layers, such as `{ makeKvServer }`. */
   readonly layers?: Layers | undefined;
-  /** Like `layers`, but evaluated afresh for each incarnation of each node. Overrides `layers`. */
+  /** Like `layers`, but evaluated afresh for each incarnation of each node. Pass only one. */
   readonly implementation?: Implementation | undefined;
   /**
    * The files in which the command line can find this scenario and code. By default they are

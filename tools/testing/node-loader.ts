@@ -112,14 +112,15 @@ export async function loadImplementation(
 
 /**
  * Loads the default export of a scenario file, like `faultlab run FILE`. Unlike a scenario that a
- * test imports, its nodes get simulated globals such as `fetch` and `setTimeout`.
+ * test imports, its nodes get simulated globals such as `fetch` and `setTimeout`, and a run does
+ * not pass if a node relies on a module-level variable after a crash.
  * @param file a URL, or a path relative to the test's project or to the calling file
  * @param name chooses one of several scenarios that the file exports
  * @throws UserCodeError if the file cannot be loaded, or does not export a scenario
  */
 export async function loadScenario(file: string | URL, name?: string): Promise<Scenario> {
   const code = await loadFile(findPath(file, callerFile(loadScenario)));
-  await code.watchVariables?.();
+  code.watchVariables?.();
   const scenario = await evaluateWithinLimits(code, () => scenarioOf(code, name));
   if (name !== undefined && scenario.name !== name) {
     throw new UserCodeError(

@@ -7,6 +7,7 @@ import { worldChoicesOf } from '../../framework/harness/define/world-choices.ts'
 import { FileError } from '../../framework/harness/files/file-error.ts';
 import { fromHere, portablePath } from '../../framework/harness/regression/node-code-paths.ts';
 import type { PlanOverrides } from '../../framework/harness/run/make-plan.ts';
+import { isSearchedByDefault } from '../../framework/harness/search/searched-by-default.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import { hasAimedFaults } from '../../framework/harness/define/tolerance.ts';
 import { callerFile } from '../../framework/nodejs/runtime/call-sites.ts';
@@ -26,7 +27,7 @@ import { PropertyFailed, replayOwn, type RegressionOptions } from './node-regres
 import { loadedFileOf, warnOfModuleState } from './node-loader.ts';
 import { filesOf } from './node-regression-owner.ts';
 import { isAbandoned } from './node-repeat.ts';
-import { planInTest } from './node-run-plan.ts';
+import { withPlans } from './node-run-plan.ts';
 import { Search } from './node-search.ts';
 import { trialsOf } from './node-search-threads.ts';
 import { SearchBudget } from './node-search-budget.ts';
@@ -106,9 +107,11 @@ async function runProperty(
     ...options,
     autoFaults: settingsOf(scenario, options),
   });
-  const coverage = new Coverage(scenario);
+  const coverage = new Coverage(scenario, options.plans === undefined ? options.faults : undefined);
   const failures = new DistinctFailures(scenario, options);
-  const autoFaults = options.autoFaults ?? (await needsAutoFaults(scenario, options));
+  const autoFaults =
+    options.autoFaults ??
+    (await withPlans(scenario, options, (draw) => isSearchedByDefault(scenario, draw)));
   const search = new Search(scenario, { ...options, seed, autoFaults }, (text) =>
     warnOnce(`${scenario.name} seed ${seed}: ${text}`, scenario.name + text.replaceAll(/\d+/g, '')),
   );
@@ -200,18 +203,6 @@ const SEARCH_SIZES = new Set([
 
 function settingsOf(scenario: Scenario, { autoFaults }: PropertyOptions): AutoFaults {
   return { ...scenario.autoFaults, ...(typeof autoFaults === 'object' && autoFaults) };
-}
-
-/**
- * Returns false if the scenario has its own faults, because its checks may assume that there are no
- * others.
- */
-async function needsAutoFaults(scenario: Scenario, options: PropertyOptions): Promise<boolean> {
-  if (scenario.autoFaults !== undefined) return true;
-  if (scenario.lab !== undefined || scenario.contract !== undefined) return false;
-  for (let seed = 1; seed <= 10; seed++)
-    if ((await planInTest(scenario, String(seed), options)).faults.length > 0) return false;
-  return true;
 }
 
 /** Explains a shrunk failure, and saves it as a regression. */

@@ -97,10 +97,10 @@ export class Search {
   }
 
   private async planOf(round: number): Promise<Plan> {
-    const { plans, seed } = this.options;
-    if (plans !== undefined) return await sampleOne(plans, this.numbers.uint32());
     const { scenario, options } = this;
-    const plan = await planInTest(scenario, `${seed}-${round}`, options);
+    const plan = await (options.plans === undefined
+      ? planInTest(scenario, `${options.seed}-${round}`, options)
+      : sampleOne(options.plans, this.numbers.uint32()));
     return options.autoFaults === false ? plan : startOfSearch(scenario, plan, options);
   }
 }

@@ -1,7 +1,7 @@
 import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { worldChoices } from '../../framework/harness/define/world-choices.ts';
-import { parseSeedRange, seedsIn } from '../../framework/harness/define/seed-range.ts';
+import { parseSeeds, seedsIn } from '../../framework/harness/define/seed-range.ts';
 import { belowBounds, type SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import { summarise } from '../../framework/harness/sweep/tally.ts';
 import { counted } from '../../framework/report/text/run.ts';
@@ -92,5 +92,5 @@ export class SeedsFailed extends Error {
 
 function listOf(seeds: OverSeedsOptions['seeds']): Iterable<string | number> {
   if (typeof seeds === 'object') return seeds;
-  return seedsIn(parseSeedRange(typeof seeds === 'number' ? `1..${seeds}` : seeds));
+  return seedsIn(parseSeeds(String(seeds)));
 }

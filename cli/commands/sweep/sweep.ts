@@ -94,6 +94,7 @@ async function sweepScenarios(
   const sweeps = {
     jobs: workerCount(options, seedCount(newJob().range)),
     scenarios,
+    // Only a search by default changes the option.
     job: (_: string, runs: Runs) =>
       runs.options.faults === options.faults ? newJob() : newSearchJob(),
     options,
@@ -109,14 +110,17 @@ async function sweepScenarios(
   return worstExitCode(exitCodes);
 }
 
-/** Returns the other tests to run, if the user has named a lab or system and chosen no settings. */
+/**
+ * Returns what runs if the user has chosen no settings: the other tests of a lab or system, or the
+ * search for faults in a user's scenario.
+ */
 async function huntOf(runs: Runs): Promise<Hunted> {
   const { scenario, info, options } = runs;
-  if (info.isSearched === true && isPath(scenario) && options.faults === undefined) {
+  const isScenario = [info.name, info.test].includes(scenario) || isPath(scenario);
+  if (isScenario && info.isSearched === true) {
     const searched = { ...options, faults: 'auto' };
     return { runs: await Runs.next(runs, scenario, searched, runs.interrupted) };
   }
-  const isScenario = [info.name, info.test].includes(scenario) || isPath(scenario);
   if (isScenario || !hasOnlyCodeOptions(options)) return { runs };
   const { planHunt } = await import('./plan-hunt.ts');
   return await planHunt(runs);

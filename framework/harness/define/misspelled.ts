@@ -22,3 +22,14 @@ export function rejectMisspelled(owner: string, object: object, known: readonly 
     throw new TypeError(`${owner}: unknown field "${name}"; did you mean "${intended}"?`);
   }
 }
+
+/** @throws TypeError if a function has got an option that it would ignore */
+export function rejectUnknownOptions(
+  caller: string,
+  options: object,
+  known: readonly string[],
+): void {
+  const unknown = Object.keys(options).find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new TypeError(`${caller}: unknown option "${unknown}"; use one of: ${known.join(', ')}`);
+}

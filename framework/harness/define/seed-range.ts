@@ -40,6 +40,15 @@ export function parseSeedRange(text: string): SeedRange {
   return { prefix, first, last };
 }
 
+/**
+ * Like {@link parseSeedRange}, for the seeds that a user asks for: a plain `30` means 1 to 30.
+ * @throws SeedRangeError
+ */
+export function parseSeeds(text: string): SeedRange {
+  if (/^0+$/.test(text)) throw new SeedRangeError('expected at least one seed, not 0');
+  return parseSeedRange(/^\d+$/.test(text) ? `1..${text}` : text);
+}
+
 export function isSeedRange(text: string): boolean {
   try {
     parseSeedRange(text);

@@ -21,14 +21,18 @@ export function coverageOf(
     (experiment ?? faults ?? profile) !== undefined || Object.keys(params).length > 0;
   const isChangedLab = isChanged && scenario.lab !== undefined && scenario.experiment !== undefined;
   const named = run.plan.faults.filter(({ id }) => !faults?.some((one) => one.id === id));
-  const ineffective = run.ineffectiveFaults ?? run.idleFaults;
+  const { jobEndMs = Infinity } = run.impact ?? {};
+  const late = run.plan.faults.filter(({ atMs }) => atMs > jobEndMs).map(({ id }) => id);
+  const ineffective = [...new Set([...(run.ineffectiveFaults ?? run.idleFaults), ...late])];
   const idleFaults = [
     ...ineffective.filter((id) => faults?.some((one) => one.id === id)),
     ...(experiment?.faults[0] === undefined ? [] : idleNamedFaults(named, ineffective)),
   ];
   const isUndisturbed = run.impact?.isUndisturbed === true && (isOwnLoad || isChangedLab);
   // A fault that has met its target may spare it by chance, and so may a random choice of targets.
-  const unmatched = idleFaults.filter((id) => run.idleFaults.includes(id) && !/ random/.test(id));
+  const unmatched = idleFaults.filter(
+    (id) => (run.idleFaults.includes(id) || late.includes(id)) && !id.includes(' random'),
+  );
   const { unmet = [], neverMet = [], verdict } = run.result;
   const isMissed = idleFaults.length > 0 && verdict === 'pass';
   return {
@@ -50,6 +54,11 @@ function reasonsOf(
   const reasons = names.flatMap((name) => {
     const first = plan.faults.find(({ id }) => id === name || id.startsWith(`${name} #`));
     if (first === undefined) return [];
+    const { jobEndMs = Infinity } = impact ?? {};
+    if (first.atMs > jobEndMs) {
+      const times = `${first.atMs} ms, but the job finished at ${Math.round(jobEndMs)} ms`;
+      return [[name, `it was planned for ${times}`] as const];
+    }
     const reason = idleFaults.includes(first.id)
       ? idleReason(first, result.simMs, impact?.faultsEndMs)
       : unchangedReason(first);

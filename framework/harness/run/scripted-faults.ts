@@ -1,4 +1,5 @@
 import { PlanError } from '../../../sim/index.ts';
+import { rejectUnknownOptions } from '../define/misspelled.ts';
 import type { HealthyNodes, InjectedFault, ScriptedFaultOptions } from '../define/tester.ts';
 import { faultyNodes } from './healthy-nodes.ts';
 import type { ScenarioWorld } from './scenario-world.ts';
@@ -28,6 +29,7 @@ export class ScriptedFaults {
   }
 
   crash(nodes: string | readonly string[], options?: ScriptedFaultOptions): void {
+    rejectUnknownOptions('t.crash and t.restart', options ?? {}, ['isOptional']);
     const running = [nodes].flat().filter((id) => !this.crashed.has(id) && !this.spared.has(id));
     if (
       running.length > 0 &&

@@ -56,6 +56,8 @@ export interface Impact {
   readonly isUnserved: boolean;
   /** The time at which the run cancelled all faults or ended, in ms. */
   readonly faultsEndMs?: number | undefined;
+  /** The time at which a batch job finished. A later fault tests nothing. */
+  readonly jobEndMs?: number | undefined;
 }
 
 export function impactOf(scenario: Scenario, tester: ScenarioTester): Impact {
@@ -68,7 +70,9 @@ export function impactOf(scenario: Scenario, tester: ScenarioTester): Impact {
     return { isUndisturbed: hasFaults && faultTimes.length === 0, isUnserved: false, faultsEndMs };
   // A job has tasks that wait for a worker from its start.
   const waiting = scenario.job ? [{ ...work.at(-1)!, invokedUs: 0 }] : work;
+  const endUs = work.reduce((max, { completedUs = Infinity }) => Math.max(max, completedUs), 0);
   return {
+    ...(scenario.job && { jobEndMs: endUs / 1000 }),
     isUndisturbed: hasFaults && !meetsFaults(waiting, faultTimes),
     isUnserved: !work.some((one) => one.status === 'ok' && one.completedUs! <= 1000 * healedMs),
     faultsEndMs,

@@ -75,6 +75,12 @@ export function searchedKinds(survey: Survey, keepsDisk: boolean): SearchedKinds
   const on = open.filter((kind) => exposedTargets(survey, kind).length > 0);
   // The `writeback` profile loses and tears unsynced writes too.
   const tried = on.includes('writeback') ? [...on, 'unsynced'] : on;
-  const off = open.filter((kind) => !tried.includes(kind));
+  // The default disk loses unsynced writes, but it never tears them.
+  const isDefaultDisk = !keepsDisk && survey.seen.hasVolatileWrites && !open.some(isDiskSetting);
+  const off = autoFaultKinds.filter(
+    (kind) =>
+      (open.includes(kind) && !tried.includes(kind)) ||
+      (isDefaultDisk && isDiskSetting(kind) && survey.tolerance.targetsOf(kind).length === 0),
+  );
   return { on, untried: { off, isDiskPerfect: open.length < relevant.length } };
 }

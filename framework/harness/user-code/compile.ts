@@ -1,5 +1,4 @@
 /** Bundles and evaluates user code on any platform, which provides esbuild and runs scripts. */
-import type { ModuleVariable } from './module-state.ts';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BuildOptions, BuildResult, formatMessages, Message, Plugin } from 'esbuild';
@@ -31,8 +30,6 @@ export interface CompiledCode {
   readonly evaluate: () => Record<string, unknown>;
   /** Evaluates the code for use by all nodes, as a scenario is, and returns its exports. */
   readonly evaluateShared: () => Record<string, unknown>;
-  /** Makes `evaluateShared` refuse a run in which one of the variables outlives a crash. */
-  readonly watch?: (variables: readonly ModuleVariable[]) => Promise<void>;
 }
 
 /** The bundler's output. It is plain data, so that it can be sent to a worker. */

@@ -1,6 +1,5 @@
-import { getLineInfo, parse, type AnyNode, type Identifier } from 'acorn';
-import { isChanged, MUTATORS } from '../changed-variable.ts';
-import { boundNames, childrenOf, keyName } from '../record/javascript/syntax.ts';
+import { isChanged } from '../changed-variable.ts';
+import { parseBundle, type ParsedBundle } from './variable-changes.ts';
 
 /** A module-level variable that the code modifies, so that its state outlives a call. */
 export interface ModuleVariable {
@@ -15,53 +14,39 @@ const EMPTY = /^(?:new (?:Map|Set)\(\)|\[\]|\{\}|Object\.create\(null\))$/;
 /** Matches a name such as NO_ENTRIES, and the bundler's name for the exports of a module. */
 const CONSTANT = /^[^a-z]*$|_exports\d*$/;
 
+/** Maps a 1-based position in a bundle to a location in the user's sources, if it has one. */
+export type Locator = (line: number, column: number) => string | undefined;
+
 /**
- * Finds the top-level variables that a bundle appears to modify. The bundler gives no inner
- * variable the name of a top-level one. Changes through aliases are missed, except those of a
- * collection that starts empty.
- * @param at maps a 1-based position in the bundle to a source location
+ * Finds the top-level variables that a bundle appears to modify. Changes through aliases are
+ * missed, except those of a collection that starts empty.
  */
-export function moduleVariables(
+export function moduleVariables(bundle: string, at: Locator): readonly ModuleVariable[] {
+  return analyseModule(bundle, at).variables;
+}
+
+/** Like {@link moduleVariables}, but also returns the parsed bundle. */
+export function analyseModule(
   bundle: string,
-  at: (line: number, column: number) => string | undefined,
-): readonly ModuleVariable[] {
-  const program = parse(bundle, { ecmaVersion: 'latest', allowImportExportEverywhere: true });
-  const changed = new Set<string>();
-  const visit = (node: AnyNode): void => {
-    for (const { name } of rootsOf(targetOf(node))) changed.add(name);
-    childrenOf(node).forEach(visit);
-  };
-  visit(program);
-  const declarators = program.body.flatMap((node) =>
-    node.type === 'VariableDeclaration' ? node.declarations : [],
-  );
-  return declarators.flatMap(({ id, init }) =>
-    boundNames(id).flatMap(({ name, start }) => {
-      const isFilledLater =
-        init && !CONSTANT.test(name) && EMPTY.test(bundle.slice(init.start, init.end));
-      // The bundler gives a class a second name, by which it refers to its own static fields.
-      const inner = init?.type === 'ClassExpression' ? init.id?.name : undefined;
-      if (!isFilledLater && !changed.has(name) && !changed.has(inner ?? name)) return [];
-      const { line, column } = getLineInfo(bundle, start);
-      const where = at(line, column + 1);
-      return where === undefined ? [] : [{ name, where }];
-    }),
-  );
-}
-
-/** Returns the expression or pattern that a node modifies. */
-export function targetOf(node: AnyNode): AnyNode | undefined {
-  if (node.type === 'AssignmentExpression') return node.left;
-  if (node.type === 'UpdateExpression') return node.argument;
-  if (node.type === 'UnaryExpression' && node.operator === 'delete') return node.argument;
-  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return undefined;
-  const [owner, method = ''] = [keyName(node.callee.object), keyName(node.callee)];
-  if (owner === 'Object' && method === 'assign') return node.arguments[0];
-  return MUTATORS.split('|').includes(method) ? node.callee.object : undefined;
-}
-
-export function rootsOf(target: AnyNode | undefined): Identifier[] {
-  return target?.type === 'MemberExpression' ? rootsOf(target.object) : boundNames(target ?? null);
+  at: Locator,
+): { readonly variables: readonly ModuleVariable[]; readonly parsed: ParsedBundle } {
+  const places = new Map<string, string | undefined>();
+  let [line, lineStart] = [1, 0];
+  // The definitions come in the order of the source, so each line is counted once.
+  const parsed = parseBundle(bundle, ({ name, start }) => {
+    for (const text of bundle.slice(lineStart, start).split('\n').slice(0, -1)) {
+      line++;
+      lineStart += text.length + 1;
+    }
+    return places.set(name, at(line, start - lineStart + 1)).get(name) !== undefined;
+  });
+  const changed = new Set([...parsed.changes.keys()].map(parsed.variableOf));
+  const variables = [...parsed.definitions].flatMap(([name, { value }]) => {
+    const isFilledLater =
+      value && !CONSTANT.test(name) && EMPTY.test(bundle.slice(value.start, value.end));
+    return isFilledLater || changed.has(name) ? { name, where: places.get(name)! } : [];
+  });
+  return { variables, parsed };
 }
 
 /** Matches the head of a function that each run calls. */

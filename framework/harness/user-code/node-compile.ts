@@ -31,9 +31,6 @@ import { faultlabImportsIn, isInstalledFile } from './faultlab-imports.ts';
 import type { Entry } from './layer-files.ts';
 import { UserCodeError } from '../judge/user-code-error.ts';
 import type { Bundle as NodeBundle } from '../../nodejs/load/bundle.ts';
-import { hasBundleRewriter, type Body } from '../../nodejs/load/bundle-body.ts';
-import type { ModuleVariable } from './module-state.ts';
-import { TOUCH, toucherOf, withTouches } from './stale-state.ts';
 import { checkoutVersion } from './node-checkout.ts';
 
 /** The folders of the package that contain implementations of the labs and systems. */
@@ -92,21 +89,7 @@ async function compilePlain(
     addBundleSources(compiled.filename, sources);
     return compiled.evaluate();
   };
-  // All nodes share one instance of a scenario's modules, so only that instance is watched.
-  const watch = async (variables: readonly ModuleVariable[]): Promise<void> => {
-    const code = withTouches(plain.code, variables);
-    const toucher = toucherOf(variables);
-    const run = nodeScriptRunner(plain, compiled.filename);
-    const runner = () => (source: string) => (run(`(${TOUCH}) => ${source}`) as Body)(toucher);
-    watched = await compileBundle({ ...plain, code }, name, modules, runner, ownFileTest(file));
-  };
-  let watched: CompiledCode | undefined;
-  const evaluateShared = (): Record<string, unknown> => {
-    addBundleSources(compiled.filename, sources);
-    // A replay that records the code has its own instrumentation.
-    return ((hasBundleRewriter() ? undefined : watched) ?? compiled).evaluate();
-  };
-  return { ...compiled, evaluate, evaluateShared, watch };
+  return { ...compiled, evaluate, evaluateShared: evaluate };
 }
 
 async function compileForNode(

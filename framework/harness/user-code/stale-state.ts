@@ -1,71 +1,146 @@
-/** Refuses a run in which a restarted node reads what it wrote to a module before its crash. */
-import { parse, type AnyNode } from 'acorn';
-import { runningNode } from '../../nodejs/running-node.ts';
-import { childrenOf, isFunction } from '../record/javascript/syntax.ts';
-import { rootsOf, targetOf, type ModuleVariable } from './module-state.ts';
+/**
+ * Refuses the pass of a run in which a restarted node reads what it wrote to a module before its
+ * crash. All nodes share one instance of a scenario's modules, so a simulated crash keeps such data.
+ */
+import type { AnyNode, Identifier } from 'acorn';
+import type { BundleRewriter } from '../../nodejs/load/bundle-body.ts';
+import { isScenarioCallback, runningNode } from '../../nodejs/running-node.ts';
+import { isFunction, keyName } from '../record/javascript/syntax.ts';
+import { analyseModule, type Locator, type ModuleVariable } from './module-state.ts';
+import { walk, type Change, type ParsedBundle } from './variable-changes.ts';
 
 /** The name under which the instrumented code finds {@link Touch}. */
-export const TOUCH = '__faultlabTouch';
+const TOUCH = '__faultlabTouch';
 
 /** `update` is a change whose result is used, and `reset` replaces the whole value. */
 type Use = 'read' | 'write' | 'update' | 'reset';
 
-type Touch = (name: string, use: Use) => void;
+/** @param field the only field of the variable that is used, or '' */
+type Touch = (name: string, field: string, use: Use) => void;
 
-/** Returns a bundle with the same lines, whose functions report each use of the variables. */
-export function withTouches(bundle: string, variables: readonly ModuleVariable[]): string {
-  const names = new Set(variables.map(({ name }) => name));
-  const inserts: [offset: number, text: string][] = [];
-  const targets = new Set<AnyNode>();
-  const wrap = (node: AnyNode, name: string, use: Use, prefix: string = ''): void => {
-    inserts.push([node.start, `${prefix}(${TOUCH}("${name}","${use}"),`], [node.end, ')']);
+/** Returns a rewriter that makes the bundle with this source map report its uses of variables. */
+export function staleStateRewriter(map: string, at: Locator): BundleRewriter {
+  return (bundle) => {
+    if (bundle.map !== map) return undefined;
+    const { variables, parsed } = analyseModule(bundle.code, at);
+    const code = withTouches(bundle.code, parsed, new Set(variables.map(({ name }) => name)));
+    return { code, variable: TOUCH, value: toucherOf(variables) };
   };
-  const visit = (node: AnyNode, parent: AnyNode, isInFunction: boolean): void => {
-    const target = targetOf(node);
-    const roots = rootsOf(target);
-    for (const root of roots) targets.add(root);
-    for (const { name } of roots.filter((root) => isInFunction && names.has(root.name)))
-      wrap(node, name, useOf(node, target!, parent));
-    const roles = parent as unknown as Record<string, unknown>;
-    if (isInFunction && node.type === 'Identifier' && names.has(node.name) && !targets.has(node)) {
-      const isKey = ['key', 'property', 'label'].some((role) => roles[role] === node);
-      const isShorthand = roles['shorthand'] === true;
-      if (isShorthand ? roles['value'] === node : !isKey || roles['computed'] === true)
-        wrap(node, node.name, 'read', isShorthand ? `${node.name}:` : '');
-    }
-    for (const child of new Set(childrenOf(node)))
-      visit(child, node, isInFunction || isFunction(node));
-  };
-  const program = parse(bundle, { ecmaVersion: 'latest', allowImportExportEverywhere: true });
-  visit(program, program, false);
-  const sorted = inserts.toSorted((a, b) => a[0] - b[0]);
-  const parts = sorted.map(([at, text], i) => bundle.slice(sorted[i - 1]?.[0] ?? 0, at) + text);
-  return parts.join('') + bundle.slice(sorted.at(-1)?.[0] ?? 0);
 }
 
-function useOf(node: AnyNode, target: AnyNode, parent: AnyNode): Use {
-  const isAssigned = node.type === 'AssignmentExpression' && node.operator === '=';
-  const { callee } = node as { callee?: { property?: { name?: string } } };
-  if (target.type === 'Identifier' && (isAssigned || callee?.property?.name === 'clear'))
-    return 'reset';
-  return isAssigned || parent.type === 'ExpressionStatement' ? 'write' : 'update';
+/** Returns code with the same lines, whose functions report each use of the named variables. */
+function withTouches(code: string, parsed: ParsedBundle, names: ReadonlySet<string>): string {
+  const inserts: [offset: number, text: string][] = [];
+  const wrap = (node: AnyNode, args: Parameters<Touch>, prefix: string = ''): void => {
+    const call = `${TOUCH}(${JSON.stringify(args).slice(1, -1)})`;
+    inserts.push([node.start, `${prefix}(${call},`], [node.end, ')']);
+  };
+  /** The changes whose result is unused, such as `n = n + 1`. Their own reads do not count. */
+  const writes = new Map<AnyNode, string>();
+  walk(parsed.program, (node, path) => {
+    if (node.type !== 'Identifier') return;
+    const name = parsed.variableOf(node) ?? '';
+    if (!names.has(name) || !path.some(isFunction)) return;
+    const change = parsed.changes.get(node);
+    if (change !== undefined) {
+      const field = fieldOf(node, path);
+      const use = useOf(change, node, field, path.slice(0, path.indexOf(change.node)));
+      if (use === 'write') writes.set(change.node, name);
+      return wrap(change.node, [name, field, use]);
+    }
+    const chain = chainOf(node, path);
+    const inFunction = path.slice(path.findLastIndex(isFunction));
+    if (chain === undefined || inFunction.some((one) => writes.get(one) === name)) return;
+    const parent = path.at(-1)!;
+    const prefix = parent.type === 'Property' && parent.shorthand ? `${node.name}:` : '';
+    wrap(chain, [name, fieldOf(node, path), 'read'], prefix);
+  });
+  const sorted = inserts.toSorted((a, b) => a[0] - b[0]);
+  const parts = sorted.map(([at, text], i) => code.slice(sorted[i - 1]?.[0] ?? 0, at) + text);
+  return parts.join('') + code.slice(sorted.at(-1)?.[0] ?? 0);
+}
+
+/** Returns `b` for the `a` of `a.b`, unless `b` is a method or an array's length. */
+function fieldOf(id: Identifier, path: readonly AnyNode[]): string {
+  const [outer, member] = path.slice(-2) as [AnyNode, AnyNode];
+  const isField = member.type === 'MemberExpression' && member.object === id;
+  const field = isField && !('callee' in outer && outer.callee === member) ? keyName(member) : '';
+  return field === undefined || field === 'length' ? '' : field;
+}
+
+/**
+ * Returns the chain of fields and calls that starts with a read of a variable. V8 quotes such a
+ * chain in its errors, so it stays in one piece. Returns undefined if the name is not read.
+ */
+function chainOf(node: AnyNode, path: readonly AnyNode[]): AnyNode | undefined {
+  const parent = path.at(-1)!;
+  const roles = parent as unknown as Record<string, unknown>;
+  const continues =
+    parent.type === 'ChainExpression' ||
+    ['object', 'callee', 'tag'].some(
+      (role) => roles[role] === node && parent.type !== 'WithStatement',
+    );
+  if (continues) return chainOf(parent, path.slice(0, -1));
+  const isName = ['key', 'property', 'label', 'id'].some((role) => roles[role] === node);
+  if (isName && roles['computed'] !== true && roles['value'] !== node) return undefined;
+  const isTarget =
+    /^(ArrayPattern|RestElement|UpdateExpression)$/.test(parent.type) ||
+    (roles['left'] === node && !/^(Binary|Logical)/.test(parent.type)) ||
+    (roles['value'] === node && path.at(-2)?.type === 'ObjectPattern') ||
+    roles['operator'] === 'delete';
+  return isTarget ? undefined : node;
+}
+
+/** @param path the ancestors of the change */
+function useOf(change: Change, id: Identifier, field: string, path: readonly AnyNode[]): Use {
+  const { node, target } = change;
+  if (node.type === 'AssignmentExpression' && node.operator === '=') {
+    const isPart = target.type === 'MemberExpression' && (target.object !== id || target.computed);
+    let isDerived = false;
+    walk(node.right, (one) => (isDerived ||= one.type === 'Identifier' && one.name === id.name));
+    return isPart || isDerived ? 'write' : 'reset';
+  }
+  const method = node.type === 'CallExpression' ? keyName(node.callee) : undefined;
+  const isWhole = target === id || (field !== '' && 'object' in target && target.object === id);
+  if (isWhole && (method === 'clear' || method === 'assign')) return 'reset';
+  // An arrow function returns such a result without meaning to.
+  const isIncidental = path.at(-1)!.type === 'ArrowFunctionExpression' && !('prefix' in node);
+  const isAdded = isIncidental && /^(push|add|set|)$/.test(method ?? '');
+  return isAdded || isUnused(node, path) ? 'write' : 'update';
+}
+
+/** Returns true if the value of an expression is discarded. */
+function isUnused(node: AnyNode, path: readonly AnyNode[]): boolean {
+  const parent = path.at(-1)!;
+  if (parent.type === 'ExpressionStatement') return true;
+  if (parent.type === 'UnaryExpression') return parent.operator === 'void';
+  if (parent.type === 'SequenceExpression' && parent.expressions.at(-1) !== node) return true;
+  const passesOn =
+    /^(Sequence|Await|Chain)Expression$/.test(parent.type) ||
+    (parent.type === 'LogicalExpression' && parent.right === node) ||
+    (parent.type === 'ConditionalExpression' && parent.test !== node);
+  return passesOn && isUnused(parent, path.slice(0, -1));
 }
 
 /** Returns the function that the code of {@link withTouches} calls. */
-export function toucherOf(variables: readonly ModuleVariable[]): Touch {
-  /** For each run, the first incarnation of each node whose write to each variable remains. */
-  const runs = new WeakMap<object, Map<string, number>>();
-  return (name, use) => {
-    const { env, run } = runningNode() ?? {};
-    if (env === undefined || run === undefined) return;
-    const writers = runs.get(run) ?? runs.set(run, new Map()).get(run)!;
+function toucherOf(variables: readonly ModuleVariable[]): Touch {
+  /** By run, node and variable, the first incarnation whose change of each field remains. */
+  const runs = new WeakMap<object, Map<string, Map<string, number>>>();
+  return (name, field, use) => {
+    const node = runningNode();
+    if (node === undefined || isScenarioCallback()) return;
+    const { env, run } = node;
+    const known = runs.get(run) ?? runs.set(run, new Map()).get(run)!;
     const key = `${name} ${env.id}`;
-    const writer = writers.get(key);
-    if (use === 'reset' || (use !== 'read' && writer === undefined))
-      writers.set(key, env.incarnation);
-    if (use === 'reset' || use === 'write' || (writer ?? Infinity) >= env.incarnation) return;
+    const writers = known.get(key) ?? known.set(key, new Map()).get(key)!;
+    if (use === 'reset' && field === '') writers.clear();
+    if (use === 'reset' || (use !== 'read' && !writers.has(field)))
+      writers.set(field, env.incarnation);
+    if (use === 'reset' || use === 'write' || env.incarnation === 1) return;
+    const relevant = field === '' ? [...writers.values()] : [writers.get(field) ?? writers.get('')];
+    if (relevant.every((writer) => writer === undefined || writer === env.incarnation)) return;
     const { where } = variables.find((one) => one.name === name)!;
-    run.refuse(
+    run.refusePass(
       `${env.id} has restarted, and reads the module-level variable ${name} (${where}), which it ` +
         'changed before its crash. A real crash would lose that change. Declare the variable in ' +
         'the function that starts the node, or in setup() if only your checks need it.',

@@ -8,7 +8,14 @@ import type { StepLog } from '../record/step-log.ts';
 import type { RunResult } from '../judge/result.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
 import type { CompiledCode } from './compile.ts';
-import { isFreshInEachRun, moduleVariables, type ModuleVariable } from './module-state.ts';
+import {
+  isFreshInEachRun,
+  moduleVariables,
+  type Locator,
+  type ModuleVariable,
+} from './module-state.ts';
+import { staleStateRewriter } from './stale-state.ts';
+import { withBundleRewriter, type BundleRewriter } from '../../nodejs/load/bundle-body.ts';
 import { BuiltinError, UserCodeError } from '../judge/user-code-error.ts';
 import type { Stub } from './stubs.ts';
 import type { CodeInfo } from './code-info.ts';
@@ -62,8 +69,11 @@ export interface UserCode {
   variables(): readonly ModuleVariable[];
   /** Returns those `variables` of a scenario file whose values appear to reach the next run. */
   lastingVariables?(): readonly ModuleVariable[];
-  /** Makes runs notice if one of `variables` outlives a crash. Call it before `load`. */
-  watchVariables?(): Promise<void>;
+  /**
+   * Makes a run refuse to pass if one of `variables` outlives a crash. Call it before `load`, for a
+   * file whose one instance all nodes share.
+   */
+  watchVariables?(): void;
   /**
    * Checks that the code did not modify a JavaScript builtin, and undoes any such change. Call it
    * after the code has run.
@@ -151,9 +161,10 @@ export function userCodeOf(compiled: CompiledCode, path: string, paths: SourcePa
     const place = where === undefined ? '' : ` (${where})`;
     throw new BuiltinError(change.path, changeText(path, change) + place);
   };
+  let rewriter: BundleRewriter | undefined;
   const load = (): Record<string, unknown> => {
     try {
-      const exported = guarded(path, compiled.evaluateShared);
+      const exported = guarded(path, () => withBundleRewriter(rewriter, compiled.evaluateShared));
       checkBuiltins();
       return exported;
     } catch (error) {
@@ -166,13 +177,9 @@ export function userCodeOf(compiled: CompiledCode, path: string, paths: SourcePa
       throw new UserCodeError(`cannot load ${path}: it threw an error\n${own}`, { cause: error });
     }
   };
-  const variables = (): readonly ModuleVariable[] => {
-    const traced = new TraceMap(map);
-    return moduleVariables(code, (line, column) => {
-      const where = sourceOf(traced, paths, { line, column });
-      return where?.includes('node_modules') === true ? undefined : where;
-    });
-  };
+  let found: readonly ModuleVariable[] | undefined;
+  const variables = (): readonly ModuleVariable[] =>
+    (found ??= moduleVariables(code, ownLocator(map, paths)));
   const frameOf = (exported: string): string | undefined => {
     const place = definitionOf(exported, code);
     return place && `    at ${exported} (${filename}:${place})`;
@@ -190,12 +197,20 @@ export function userCodeOf(compiled: CompiledCode, path: string, paths: SourcePa
     mapStack,
     variables,
     lastingVariables: () => variables().filter((one) => !isFreshInEachRun(one, code)),
-    async watchVariables() {
-      const found = compiled.watch === undefined ? [] : variables();
-      if (found.length > 0) await compiled.watch!(found);
+    watchVariables() {
+      if (variables().length > 0) rewriter = staleStateRewriter(map, ownLocator(map, paths));
     },
     frameOf,
     checkBuiltins,
+  };
+}
+
+/** Returns a function that locates the positions of a bundle, except those inside packages. */
+function ownLocator(map: string, paths: SourcePaths): Locator {
+  const traced = new TraceMap(map);
+  return (line, column) => {
+    const where = sourceOf(traced, paths, { line, column });
+    return where?.includes('node_modules') === true ? undefined : where;
   };
 }
 

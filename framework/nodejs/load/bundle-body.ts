@@ -30,8 +30,15 @@ export function setBundleRewriter(next: BundleRewriter | undefined): void {
   rewriter = next;
 }
 
-export function hasBundleRewriter(): boolean {
-  return rewriter !== undefined;
+/** Calls `evaluate` with a rewriter, unless a replay has already set its own. */
+export function withBundleRewriter<T>(own: BundleRewriter | undefined, evaluate: () => T): T {
+  const before = rewriter;
+  rewriter ??= own;
+  try {
+    return evaluate();
+  } finally {
+    rewriter = before;
+  }
 }
 
 export type Body = (...args: unknown[]) => unknown;

@@ -117,6 +117,7 @@ function createInertProcess(): SimulatedProcess {
     world,
     count() {},
     refuse() {},
+    refusePass() {},
     warn() {},
     printed() {},
     loaded() {},

@@ -58,7 +58,7 @@ const MEANINGS: Partial<Record<AutoFaultKind, string>> = {
   disk: 'I/O errors',
   corruption: 'of files',
   writeback: 'holes in files',
-  unsynced: 'lost and torn writes',
+  unsynced: 'torn and reordered writes',
   halfOpen: 'crashes that TCP peers miss',
   reset: 'of TCP connections',
   terminate: 'SIGTERM',
