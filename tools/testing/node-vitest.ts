@@ -74,8 +74,11 @@ export function mockedModules(): string[] {
  */
 const concurrentTests = new AsyncLocalStorage<VitestTask>();
 
-/** The start of each test's latest attempt. Vitest's own start time spans all retries. */
-const attemptStartsMs = new WeakMap<VitestTask, number>();
+/**
+ * The time at which each test's function started, and with it the timeout. Vitest's own start time
+ * includes the `beforeEach` hooks and earlier attempts.
+ */
+const bodyStartsMs = new WeakMap<VitestTask, number>();
 
 /** Returns the running test or suite that the caller belongs to, if that is known. */
 export function callingTask(): VitestTask | undefined {
@@ -91,28 +94,36 @@ export function isConcurrent(task: VitestTask | undefined): boolean {
 
 /** Returns the time in ms until a test times out. Infinity if it has no timeout. */
 export function timeLeftMs(task: VitestTask): number {
+  const usedMs = realTimeMs() - (bodyStartsMs.get(task) ?? realTimeMs());
   const timeoutMs = task.timeout || Infinity;
-  const usedMs = realTimeMs() - (attemptStartsMs.get(task) ?? realTimeMs());
-  // An attempt starts with the `beforeEach` hooks, which have their own timeouts. If the test is
-  // still running after its timeout, they must have taken that time.
+  // A test that is still running after its timeout is in an `afterEach` hook, which has its own.
   return usedMs < timeoutMs ? timeoutMs - usedMs : timeoutMs;
 }
 
-interface VitestRunner {
-  onBeforeTryTask?: (test: VitestTask, ...rest: unknown[]) => unknown;
+interface VitestRunnerClass {
+  readonly prototype: {
+    onBeforeTryTask?: (test: VitestTask, ...rest: unknown[]) => unknown;
+    /** If this is set, Vitest calls it instead of a test's function. */
+    runTask?: (test: VitestTask) => unknown;
+  };
+  getTestFn(test: VitestTask): () => unknown;
 }
 
 /** Observes the start of each attempt of a test. A hook would apply to only one test file. */
 function followAttempts(): void {
-  const runner = (runningVitest() as { TestRunner?: { prototype: VitestRunner } } | undefined)
-    ?.TestRunner?.prototype;
-  const original = runner?.onBeforeTryTask;
-  if (runner === undefined || original === undefined) return;
+  const { TestRunner } = (runningVitest() ?? {}) as { TestRunner?: VitestRunnerClass };
+  if (TestRunner?.prototype.onBeforeTryTask === undefined) return;
+  const runner = TestRunner.prototype;
+  const { onBeforeTryTask, runTask } = runner;
   runner.onBeforeTryTask = function (test, ...rest) {
-    attemptStartsMs.set(test, realTimeMs());
+    bodyStartsMs.delete(test);
     if (isConcurrent(test)) concurrentTests.enterWith(test);
     else concurrentTests.disable();
-    return original.call(this, test, ...rest);
+    return onBeforeTryTask!.call(this, test, ...rest);
+  };
+  runner.runTask = function (test) {
+    bodyStartsMs.set(test, realTimeMs());
+    return runTask === undefined ? TestRunner.getTestFn(test)() : runTask.call(this, test);
   };
 }
 
