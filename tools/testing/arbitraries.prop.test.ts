@@ -242,6 +242,35 @@ describe('params', () => {
     expect(smallest(({ isFast }) => isFast === false)).toEqual({ ...defaults, isFast: false });
   });
 
+  test.each([
+    ['an exclusive minimum', z.int().positive().default(3), 6],
+    ['an exclusive maximum', z.int().min(1).lt(4).default(3), 3],
+    ['a step', z.int().multipleOf(5).default(10), 5],
+    [
+      'a refinement',
+      z
+        .int()
+        .refine((n) => n % 2 === 1)
+        .default(3),
+      3,
+    ],
+  ])('fit %s, and still vary', (_, n, count) => {
+    const params = z.object({ n });
+    const own = defineScenario({ name: 'n', description: 'a count', params, setup() {} });
+    const values = fc.sample(paramsOf(own), { seed: 1, numRuns: 200 });
+    expect(values.filter((one) => !params.safeParse(one).success)).toEqual([]);
+    expect(new Set(values.map((one) => one['n'])).size).toBe(count);
+  });
+
+  test('fit a refinement of several fields', () => {
+    const params = z
+      .object({ quorum: z.int().default(2), servers: z.int().default(3) })
+      .refine(({ quorum, servers }) => quorum <= servers);
+    const own = defineScenario({ name: 'n', description: 'a quorum', params, setup() {} });
+    const values = fc.sample(paramsOf(own), { seed: 1, numRuns: 200 });
+    expect(values.filter((one) => !params.safeParse(one).success)).toEqual([]);
+  });
+
   test('reject unknown names, and vary only the named ones', () => {
     expect(() => paramsOf(scenario, ['cuont'])).toThrow(
       /no parameter "cuont"; its parameters are: count, /,

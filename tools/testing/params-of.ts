@@ -4,10 +4,13 @@ import { ParamsError, storedParams } from '../../framework/harness/define/params
 import type { Json, JsonObject } from '../../framework/harness/define/plan.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 
+/** The maximum number of neighbours of an invalid integer that are tried. */
+const MAX_STEPS = 1000;
+
 /**
  * Generates parameters for a scenario from its schema. It varies booleans, enums, and integers from
  * their minimum to twice their default. Values shrink towards the defaults, and parameters of other
- * types keep their default.
+ * types keep their default. The schema accepts every generated value.
  * @param names the parameters to vary. Default: all. Omit time limits, because even correct code
  *   fails if it gets only a millisecond to converge
  * @throws ParamsError if the scenario has no such parameter
@@ -27,7 +30,29 @@ export function paramsOf(
     }
     return [name, valuesOf(shape[name] as z.ZodType, defaults[name]!)];
   });
-  return fc.record(Object.fromEntries(fields));
+  return fc.record(Object.fromEntries(fields)).map((drawn) => {
+    const params: Record<string, Json> = Object.fromEntries(
+      names.map((name) => [name, defaults[name]!]),
+    );
+    // Only the schema knows its exclusive bounds, steps and refinements, which may span fields.
+    for (const name of names) {
+      const isValid = (value: Json): boolean =>
+        scenario.params.safeParse({ ...params, [name]: value }).success;
+      params[name] = nearestValid(drawn[name]!, defaults[name]!, isValid);
+    }
+    return params;
+  });
+}
+
+/** Moves an integer towards its default until it is valid. Any other invalid value is replaced. */
+function nearestValid(value: Json, defaultValue: Json, isValid: (value: Json) => boolean): Json {
+  if (typeof value !== 'number') return isValid(value) ? value : defaultValue;
+  const distance = Number(defaultValue) - value;
+  for (let steps = 0; steps < Math.min(Math.abs(distance), MAX_STEPS); steps++) {
+    const nearby = value + steps * Math.sign(distance);
+    if (isValid(nearby)) return nearby;
+  }
+  return defaultValue;
 }
 
 function valuesOf(type: z.ZodType, defaultValue: Json): fc.Arbitrary<Json> {
