@@ -50,6 +50,7 @@ test('the variations of a regression do not stretch an outage beyond a time limi
   const scenario = checked('kv', fast);
   const { plan } = await runExperiment(scenario, OUTAGE);
   const checks: unknown[] = [];
+  let held = 0;
   const { tried, found } = await searchNearby({
     plan: { ...plan, invariant: fast.name },
     expected: { verdict: 'violation', signature: 'fast' },
@@ -58,11 +59,14 @@ test('the variations of a regression do not stretch an outage beyond a time limi
     async run(nearby) {
       const run = await runPlan(scenario, nearby, { host });
       checks.push(...[run.result.check ?? []].flat());
+      if (run.result.heldInvariants?.includes(fast.name) === true) held++;
       return run;
     },
   });
 
-  expect([tried, found, checks]).toEqual([19, undefined, ['fast']]);
+  // After the outage that was too long, only the variations that keep the faults have the check.
+  expect([found, checks]).toEqual([undefined, ['fast']]);
+  expect(tried).toBe(held);
 });
 
 test('an invariant without a time is shrunk further, but in the same cluster', async () => {

@@ -18,7 +18,7 @@ export interface PassedRegression<R> extends Omit<NearbySearch<R>, 'limits' | 'e
 
 /** The result of {@link checkFixed}. */
 export interface FixCheck<R> {
-  /** The number of nearby plans that ran. */
+  /** The number of nearby plans in which the saved check ran. */
   readonly tried: number;
   /** The nearby run that failed, and a clause that says how it relates to the saved failure. */
   readonly failure?: { readonly run: R; readonly summary: string };
