@@ -14,7 +14,14 @@ function checkText(text: string, name?: string, level?: string): HistoryOutcome 
       ? openRecorded(text)
       : { start: text, chunks: [text].values(), warnings: [] };
   const read = readHistoryFile(file, { format, model, isChosen: name !== undefined });
-  return checkHistory({ failed: [], ...read, level, algorithm: 'auto', limits: () => ({}) });
+  return checkHistory({
+    failed: [],
+    ...read,
+    whole: undefined,
+    level,
+    algorithm: 'auto',
+    limits: () => ({}),
+  });
 }
 
 const lines = (rows: readonly object[]): string =>
