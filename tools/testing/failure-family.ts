@@ -7,22 +7,32 @@ import { FailureNumbers } from '../../framework/harness/judge/failure-key.ts';
 export interface Family {
   /** Counts the generated plans of this thread. */
   readonly id: number;
-  /** Shrinking preserves the first failure, which has the number 0. */
   readonly numbers: FailureNumbers;
-  /** The latest description of each failure, by number. */
-  readonly texts: Map<number, string>;
+  /** The first plan that has failed, and the numbers of its failures, which shrinking preserves. */
+  first?: { readonly plan: Plan; readonly failures: Set<number> };
 }
 
 let generated = 0;
 const families = new WeakMap<object, Family>();
-const failures = new WeakMap<Plan, number>();
+/** For each plan that fast-check is trying, a function that makes it discard the plan. */
+const skips = new WeakMap<Plan, () => void>();
 
-/** Records how a plan ended, and associates its run with the plan's family. */
-export function recordOutcome(plan: Plan, run: { readonly result: RunResult }): void {
+/**
+ * Records how a plan ended, and associates its run with the plan's family.
+ * @returns a function that makes fast-check discard the plan, if that is a candidate for shrinking
+ *   and has failed in another way than the first plan of its family
+ */
+export function recordOutcome(
+  plan: Plan,
+  run: { readonly result: RunResult },
+): (() => void) | undefined {
   const family = families.get(plan);
-  if (family === undefined || isAsExpected(run.result)) return;
-  failures.set(plan, family.numbers.of(run.result));
+  if (family === undefined || isAsExpected(run.result)) return undefined;
   families.set(run, family);
+  const number = family.numbers.of(run.result);
+  const first = (family.first ??= { plan, failures: new Set() });
+  if (first.plan === plan) first.failures.add(number);
+  return first.failures.has(number) ? undefined : skips.get(plan);
 }
 
 /** Returns the family of a failing run, if its plan came from `keepingFailure`. */
@@ -30,16 +40,19 @@ export function familyOf(run: object): Family | undefined {
   return families.get(run);
 }
 
-/** Adds a plan to the family of the plan that it was shrunk from, or else to a new family. */
-export function joinFamily(plan: Plan, parent?: Plan): void {
-  const family = parent && families.get(parent);
-  families.set(
-    plan,
-    family ?? { id: ++generated, numbers: new FailureNumbers(), texts: new Map() },
-  );
+/** Makes a generated plan the first of a new family. */
+export function startFamily(plan: Plan): void {
+  families.set(plan, { id: ++generated, numbers: new FailureNumbers() });
 }
 
-/** Returns true if a plan has failed in another way than the first plan of its family. */
-export function hasSlipped(plan: Plan): boolean {
-  return (failures.get(plan) ?? 0) > 0;
+/** Adds a plan to the family of the plan that it was shrunk from. */
+export function addCandidate(plan: Plan, parent: Plan, skip: () => void): void {
+  const family = families.get(parent);
+  if (family !== undefined) families.set(plan, family);
+  skips.set(plan, skip);
+}
+
+/** Notes that fast-check has accepted a plan, which a test may then run outside of the property. */
+export function acceptCandidate(plan: Plan): void {
+  skips.delete(plan);
 }

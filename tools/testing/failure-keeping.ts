@@ -1,15 +1,8 @@
 /** Keeps fast-check from shrinking one failure into another. It accepts any failure by itself. */
 import * as fc from 'fast-check';
 import type { Plan } from '../../framework/harness/define/plan.ts';
-import { hasSlipped, joinFamily } from './failure-family.ts';
+import { acceptCandidate, addCandidate, startFamily } from './failure-family.ts';
 import { toShrinks, type Shrinks } from './fast-check-versions.ts';
-
-interface Context {
-  readonly inner: unknown;
-  /** The value that this one was shrunk from, with its candidates that have not been tried. */
-  readonly parent?: { readonly plan: Plan; readonly rest: Iterator<fc.Value<Plan>> };
-  readonly isFinal?: boolean;
-}
 
 class KeepingFailure extends fc.Arbitrary<Plan> {
   private readonly plans: fc.Arbitrary<Plan>;
@@ -20,35 +13,28 @@ class KeepingFailure extends fc.Arbitrary<Plan> {
   }
 
   generate(random: fc.Random, bias: number | undefined): fc.Value<Plan> {
-    const { value, context } = this.plans.generate(random, bias);
-    joinFamily(value);
-    return new fc.Value(value, { inner: context });
+    const generated = this.plans.generate(random, bias);
+    startFamily(generated.value);
+    return generated;
   }
 
   canShrinkWithoutContext(_value: unknown): _value is Plan {
     return false;
   }
 
+  // The candidates must not depend on how runs have ended, because fast-check follows a `path`
+  // without running them. A candidate with another failure is skipped when it runs instead.
   shrink(plan: Plan, context: unknown): Shrinks<Plan> {
-    const { inner, parent, isFinal } = (context ?? { isFinal: true }) as Context;
-    if (isFinal === true) return toShrinks([].values());
-    if (hasSlipped(plan) && parent !== undefined) return toShrinks(candidates(parent, true));
-    return toShrinks(candidates({ plan, rest: this.plans.shrink(plan, inner) }, false));
+    acceptCandidate(plan);
+    return toShrinks(candidates(plan, this.plans.shrink(plan, context)));
   }
 }
 
-/** @param returnsToParent true to end with the parent, which then is the counterexample again */
-function* candidates(
-  parent: NonNullable<Context['parent']>,
-  returnsToParent: boolean,
-): Generator<fc.Value<Plan>> {
-  // `for...of` would close the iterator when fast-check accepts a candidate.
-  for (let next = parent.rest.next(); next.done !== true; next = parent.rest.next()) {
-    const { value, context } = next.value;
-    joinFamily(value, parent.plan);
-    yield new fc.Value(value, { inner: context, parent });
+function* candidates(parent: Plan, all: Iterable<fc.Value<Plan>>): Generator<fc.Value<Plan>> {
+  for (const candidate of all) {
+    addCandidate(candidate.value, parent, () => fc.pre(false));
+    yield candidate;
   }
-  if (returnsToParent) yield new fc.Value(parent.plan, { isFinal: true });
 }
 
 /** Wraps an arbitrary, so that a plan that `runScenario` has run shrinks to the same failure. */
