@@ -146,3 +146,19 @@ test('--watch follows imports and programs in other folders, even missing ones',
   save('src/print.js', "console.log('second')");
   await expect.poll(() => output, polling).toContain('saw second one');
 });
+
+test('--only-failed without a seed to run passes only after a finished sweep', async () => {
+  const sweep = 'sweep lock/chaos';
+  await run(`${sweep} --count 2`, { cwd });
+  expect((await run(`${sweep} --only-failed`, { cwd })).code).toBe(0);
+  const file = path.join(cwd, '.faultlab/lock/chaos/sweep.jsonl');
+  const saved = readFileSync(file, 'utf8');
+  const interrupted = saved.replace('"isInterrupted":false', '"isInterrupted":true');
+  for (const text of [interrupted, `${saved.split('\n')[0]}\n`]) {
+    writeFileSync(file, text);
+    expect(await run(`${sweep} --only-failed`, { cwd })).toMatchObject({
+      code: 2,
+      err: expect.stringMatching(/unfinished.*--resume/),
+    });
+  }
+});

@@ -4,6 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { parseSeedRange } from '../../framework/harness/define/seed-range.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';
 import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
+import { ExitCode, exitCodeOfVerdict } from '../../framework/harness/judge/exit-code.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { isPath } from '../../framework/harness/load/node-load-target.ts';
@@ -20,6 +21,8 @@ import type { SweepPart } from './sweep-header.ts';
 export interface LastFailures extends Pick<SweepPart, 'range' | 'whole'> {
   /** The rounds with a failure, without the turns that passed. */
   readonly rounds: readonly SweepRound[];
+  /** False if the sweep was interrupted, or could not save all of its results. */
+  readonly isFinished: boolean;
 }
 
 /** Returns the error for `--only-failed` without a saved sweep. */
@@ -56,7 +59,23 @@ export function lastFailures(header: SweepHeader): LastFailures | undefined {
     process.stderr.write(`--only-failed: these seeds failed with other code, in: ${command}\n`);
   warnIfOtherVersion(last.faultlab);
   const whole = parseSeedRange(last.whole);
-  return { rounds, range: whole, whole };
+  const isFinished = parts.every(({ summary }) => summary?.isInterrupted === false);
+  return { rounds, isFinished, range: whole, whole };
+}
+
+/**
+ * Says why `--only-failed` has no seed to run, and returns the exit code.
+ * @param scenario undefined for a comparison
+ */
+export function reportNoFailures({ isFinished }: LastFailures, scenario?: string): number {
+  const [prefix, what] = scenario === undefined ? ['', 'comparison'] : [`${scenario}: `, 'sweep'];
+  process.stderr.write(
+    isFinished
+      ? `${prefix}no seed failed in the last ${what}\n`
+      : `${prefix}vacuous, because the last ${what} is unfinished and has saved no failure. ` +
+          'To finish it, replace --only-failed with --resume\n',
+  );
+  return isFinished ? ExitCode.asExpected : exitCodeOfVerdict('vacuous');
 }
 
 /**

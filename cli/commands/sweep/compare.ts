@@ -13,7 +13,12 @@ import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import type { SeedOptions } from '../../options/seeds.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
-import { lastFailures, noSavedSweep, type LastFailures } from '../../running/only-failed.ts';
+import {
+  lastFailures,
+  noSavedSweep,
+  reportNoFailures,
+  type LastFailures,
+} from '../../running/only-failed.ts';
 import { placeOf, sweep, type SweepJob } from '../../running/sweep-runs.ts';
 import { Runs } from '../../runs.ts';
 import {
@@ -74,10 +79,7 @@ export async function compare(
     for (const row of await rowsOf(scenarios, { ...options, faultFiles: new Map() }, opener))
       rows.push(await checkRow(row, opener, job));
     const last = options.onlyFailed === true ? failuresOfRows(rows) : undefined;
-    if (last?.rounds.length === 0) {
-      process.stderr.write('no seed failed in the last comparison\n');
-      return ExitCode.asExpected;
-    }
+    if (last?.rounds.length === 0) return reportNoFailures(last);
     for (const row of rows) {
       if (job.bail?.isReached === true || interrupted.aborted) break;
       const runs = await opener.open(row);
@@ -102,8 +104,10 @@ export async function compare(
 function failuresOfRows(rows: readonly CheckedRow[]): LastFailures {
   const saved = rows.flatMap(({ header }) => lastFailures(header) ?? []);
   if (saved[0] === undefined) throw noSavedSweep('this comparison', rows[0]!.header.shard);
-  const bySeed = new Map(saved.flatMap(({ rounds }) => rounds).map((one) => [one.seed, one]));
-  return { ...saved[0], rounds: [...bySeed.values()].toSorted((a, b) => byName(a.seed, b.seed)) };
+  const bySeed = new Map(saved.flatMap((one) => one.rounds).map((one) => [one.seed, one]));
+  const rounds = [...bySeed.values()].toSorted((a, b) => byName(a.seed, b.seed));
+  const isFinished = saved.length === rows.length && saved.every((one) => one.isFinished);
+  return { ...saved[0], rounds, isFinished };
 }
 
 /** A scenario does not declare its counters, so only its runs show which names exist. */

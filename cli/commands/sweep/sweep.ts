@@ -98,7 +98,10 @@ async function sweepScenarios(
     job: (_: string, runs: Runs) =>
       runs.options.faults === options.faults ? newJob() : newSearchJob(),
     options,
-    isOnlyFailed: options.onlyFailed,
+    onlyFailed:
+      options.onlyFailed === true
+        ? { skipped: (exitCode: number) => void exitCodes.push(exitCode) }
+        : undefined,
     opened: (runs: Runs) => runs.warnOfIdleCode(),
     huntOf,
   };
