@@ -17,13 +17,13 @@ import {
 import { BUDGET, drawCrashPoints, drawKvChaos, drawWithoutCrashes } from './chaos-plan.ts';
 import { addRecordedClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { chaosProbes, networkProbes } from './chaos-probes.ts';
-import { MAX_CLIENTS } from '../../framework/harness/define/experiment-support.ts';
+import { MAX_CLIENTS, MAX_OPERATIONS } from '../../framework/harness/define/experiment-support.ts';
 import { kvCluster } from './declaration.ts';
 import { duplicatedPuts } from './assumptions.ts';
 
 const params = z.object({
   clients: z.int().min(1).max(MAX_CLIENTS).default(5).describe('number of clients'),
-  keys: z.int().min(1).default(3).describe('number of keys'),
+  keys: z.int().min(1).max(MAX_OPERATIONS).default(3).describe('number of keys'),
   reads: readsField,
   operations: z.int().min(1).default(40).describe('gets and puts per client'),
   thinkMs: settableMs(0, 60, "maximum pause between a client's operations"),

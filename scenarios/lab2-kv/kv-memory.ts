@@ -6,6 +6,7 @@ import { rulesField } from '../../framework/harness/define/params.ts';
 import { stricter } from '../stricter.ts';
 import { ClerkGuard } from './clerk-guard.ts';
 import { addServer, kvLayers, SERVER } from './cluster.ts';
+import { MAX_OPERATIONS } from '../../framework/harness/define/experiment-support.ts';
 
 /**
  * The number of puts before the heap is first measured, so that one-time allocations do not count.
@@ -41,7 +42,7 @@ function memoryScenario(
     description: `${clerks} clerks put once each; the heap may grow ${bytesPerClerk} B per clerk`,
     params: z.object({
       rules: rulesField,
-      clerks: z.int().min(1).default(clerks).describe('number of clerks'),
+      clerks: z.int().min(1).max(MAX_OPERATIONS).default(clerks).describe('number of clerks'),
       bytesPerClerk: z
         .int()
         .min(1)

@@ -12,14 +12,18 @@ import { lockIsExclusive } from './checks.ts';
 import { addClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { addHolders, drawHolderPauses, drawHolds } from './hold-in-turn.ts';
 import { holder } from './recorded-lock.ts';
-import { labWorld, MAX_CLIENTS } from '../../framework/harness/define/experiment-support.ts';
+import {
+  labWorld,
+  MAX_CLIENTS,
+  MAX_OPERATIONS,
+} from '../../framework/harness/define/experiment-support.ts';
 import { kvCluster } from './declaration.ts';
 import { withLocks } from '../clusters.ts';
 import { duplicatedLockPuts } from './assumptions.ts';
 
 const params = z.object({
   clients: z.int().min(1).max(MAX_CLIENTS).default(6).describe('number of clients'),
-  locks: z.int().min(1).default(2).describe('number of different locks'),
+  locks: z.int().min(1).max(MAX_OPERATIONS).default(2).describe('number of different locks'),
   rounds: z.int().min(1).default(6).describe('number of times that each client takes locks'),
   holdMs: settableMs(0, 20, 'maximum time in the critical section'),
   ...phaseFields,

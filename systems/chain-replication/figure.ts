@@ -12,6 +12,7 @@ import { busy } from '../parts/busy.ts';
 import { firstMember, GroupClient, type Request } from '../parts/group-client.ts';
 import { GroupWatch } from '../parts/roles.ts';
 import { chainLayers, weakLayers } from './reference.ts';
+import { MAX_OPERATIONS } from '../../framework/harness/define/experiment-support.ts';
 
 /** The number of clients, as in §5.1. Each client has one request in progress at a time. */
 const CLIENTS = 25;
@@ -64,7 +65,12 @@ export const throughput: Scenario = defineScenario({
       .max(100)
       .default(10)
       .describe('percentage of requests that are updates'),
-    requests: z.int().min(100).default(3000).describe('number of requests to measure'),
+    requests: z
+      .int()
+      .min(100)
+      .max(MAX_OPERATIONS)
+      .default(3000)
+      .describe('number of requests to measure'),
   }),
   plan: () => ({ profile: 'steady', network: { latencyUs: [1000, 1000] } }),
   setup(t) {

@@ -13,6 +13,7 @@ import { layoutOf, replicasOf, startReplica, startStore } from './cluster.ts';
 import { ChardonnayObserver } from './observer.ts';
 import { chardonnayLayers } from './reference.ts';
 import { serveEpochs } from './services.ts';
+import { MAX_OPERATIONS } from '../../framework/harness/define/experiment-support.ts';
 
 const MESSAGE_MS = 1;
 const CLIENTS = 5;
@@ -43,7 +44,12 @@ export const hotKey: Scenario = defineScenario({
       .boolean()
       .default(true)
       .describe("load each transaction's keys into the cache with a dry run before locking them"),
-    transactions: z.int().min(10).default(200).describe('number of transactions to measure'),
+    transactions: z
+      .int()
+      .min(10)
+      .max(MAX_OPERATIONS)
+      .default(200)
+      .describe('number of transactions to measure'),
     ranges: z.int().min(2).max(2).default(2).describe('number of ranges; one has the hot key'),
     replicas: z.int().min(1).max(1).default(1).describe('number of replicas per range'),
     epochMs: settableMs(1, 10, 'length of an epoch'),

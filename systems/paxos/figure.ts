@@ -12,6 +12,7 @@ import { compareProposalNumbers, type PaxosPeer } from './contract.ts';
 import type { PaxosRules } from './paxos.ts';
 import { PaxosObserver } from './invariants.ts';
 import { paxosLayers } from './reference.ts';
+import { MAX_OPERATIONS } from '../../framework/harness/define/experiment-support.ts';
 
 /** Every timeout starts a higher round, and no round trip is measured. */
 const withoutRetransmission: Partial<PaxosRules> = {
@@ -30,6 +31,7 @@ export const agreement: Scenario = defineScenario({
     instances: z
       .int()
       .min(1)
+      .max(MAX_OPERATIONS)
       .default(20)
       .describe('number of Paxos instances to run, one after the other'),
     waitMs: settableMs(1, 40, 'mean delay before a proposer first retries with a higher number'),

@@ -12,6 +12,7 @@ import { sleepUntil, startField } from './follow-faults.ts';
 import { type DirectoryCall, directoryModel, type DirectoryResult } from './directory-model.ts';
 import { workFields } from './keyed.ts';
 import { type ClientLoad, loadOfClient, withSameValue, type Workload } from './workload.ts';
+import { MAX_OPERATIONS } from '../define/experiment-support.ts';
 
 /**
  * Makes a file system call. Resolves with undefined if the outcome is unknown.
@@ -55,7 +56,12 @@ export function directoryWorkload(
   return {
     params: {
       ...workFields,
-      keys: z.int().min(1).default(2).describe('number of file names per directory'),
+      keys: z
+        .int()
+        .min(1)
+        .max(MAX_OPERATIONS)
+        .default(2)
+        .describe('number of file names per directory'),
     },
     checks: [check],
     hints: [

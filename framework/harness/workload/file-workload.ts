@@ -17,6 +17,7 @@ import {
 } from './file-checks.ts';
 import { workFields } from './keyed.ts';
 import { type ClientLoad, loadOfClient, withSameValue, type Workload } from './workload.ts';
+import { MAX_OPERATIONS } from '../define/experiment-support.ts';
 
 /** A client of a store of large files. A file is an array of blocks, and a block is a string. */
 export interface FileClient {
@@ -100,6 +101,7 @@ export function fileWorkload(
       keys: z
         .int()
         .min(1)
+        .max(MAX_OPERATIONS)
         .default(1)
         .describe('number of files to append to, and of files to overwrite'),
     },

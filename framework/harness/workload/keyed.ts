@@ -5,7 +5,7 @@ import { settableMs } from '../define/phases.ts';
 import type { Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
 import { sleepUntil, startField } from './follow-faults.ts';
-import { MAX_CLIENTS } from '../define/experiment-support.ts';
+import { MAX_CLIENTS, MAX_OPERATIONS } from '../define/experiment-support.ts';
 
 /** A planned operation on one key, and the pause that follows it. */
 export interface KeyedIntent<Op extends string> {
@@ -52,7 +52,7 @@ export const workFields: {
   thinkMs: z.ZodDefault<z.ZodInt>;
 } = {
   clients: z.int().min(1).max(MAX_CLIENTS).describe('number of clients').default(4),
-  keys: z.int().min(1).describe('number of keys').default(2),
+  keys: z.int().min(1).max(MAX_OPERATIONS).describe('number of keys').default(2),
   operations: z.int().min(1).describe('number of operations per client').default(40),
   thinkMs: settableMs(0, 60, 'longest pause between two operations'),
 };

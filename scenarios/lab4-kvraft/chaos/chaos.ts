@@ -57,6 +57,7 @@ export function kvRaftChaos(servers: number): Scenario {
       keys: z
         .int()
         .min(0)
+        .max(MAX_OPERATIONS)
         .default(0)
         .describe('number of keys, or 0 to choose 1, 3 or 30 at random'),
       operations: z

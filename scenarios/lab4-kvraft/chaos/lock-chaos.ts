@@ -46,7 +46,7 @@ export const replicatedLockChaos: Scenario = defineScenario({
   params: z.object({
     servers: z.int().min(1).max(MAX_SERVERS).default(5).describe('number of servers'),
     clients: z.int().min(1).max(MAX_CLIENTS).default(6).describe('number of clients'),
-    locks: z.int().min(1).default(2).describe('number of distinct locks'),
+    locks: z.int().min(1).max(MAX_OPERATIONS).default(2).describe('number of distinct locks'),
     rounds: z
       .int()
       .min(1)

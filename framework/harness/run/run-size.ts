@@ -1,0 +1,20 @@
+import { MAX_OPERATIONS } from '../define/experiment-support.ts';
+import { ParamsError } from '../define/params.ts';
+import type { JsonObject } from '../define/plan.ts';
+import type { Scenario } from '../define/scenario.ts';
+
+/**
+ * Rejects a workload of a built-in scenario that could not fit in memory. The schema limits each
+ * parameter, but not their product.
+ * @throws ParamsError
+ */
+export function checkRunSize({ name, isBuiltIn, experiment }: Scenario, params: JsonObject): void {
+  const each = experiment?.operationsParam ?? ('operations' in params ? 'operations' : 'rounds');
+  const factors = ['clients', each].filter((one) => typeof params[one] === 'number');
+  const size = factors.reduce((product, one) => product * Number(params[one]), 1);
+  if (isBuiltIn !== true || size <= MAX_OPERATIONS) return;
+  throw new ParamsError(
+    `${name} would not fit in memory with ${factors.map((one) => `${one}=${Number(params[one])}`).join(' and ')}. ` +
+      `A run has at most ${MAX_OPERATIONS} operations, so lower ${factors.join(' or ')}`,
+  );
+}
