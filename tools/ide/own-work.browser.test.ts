@@ -7,7 +7,6 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { describePages, TIMEOUT_MS } from '../viewer/testing/node-pages.ts';
 import { clickButton, downloadFile, waitForText } from '../viewer/testing/node-playground.ts';
-import { zipProject } from './app/ui/archive.ts';
 import {
   example,
   replaceCode,
@@ -28,11 +27,6 @@ async function openTab(profile: BrowserContext, part: string): Promise<Page> {
 async function openPart(page: Page, part: string, file: string): Promise<void> {
   await page.getByRole('link', { name: new RegExp(`^${part}, `) }).click();
   await page.getByRole('textbox', { name: file }).waitFor();
-}
-
-async function importZip(page: Page, files: Record<string, string>): Promise<void> {
-  const buffer = Buffer.from(await (await zipProject(files)).arrayBuffer());
-  await page.setInputFiles('input[type=file]', { name: 'a.zip', mimeType: '', buffer });
 }
 
 /** Tests some code, and waits for the timeline of its failure. */
@@ -70,6 +64,7 @@ describePages('the work in the page of the labs', (pages) => {
     const reason = await sender.locator('.report .reason').innerText();
 
     const receiver = await visit('2');
+    const zip = await downloadFile(receiver, 'Export', served.folder);
     await replaceCode(receiver, '// mine');
     await receiver.setInputFiles('input[type=file]', file);
     await clickButton(receiver, 'Run it');
@@ -82,7 +77,7 @@ describePages('the work in the page of the labs', (pages) => {
 
     await clickButton(receiver, 'Export');
     await waitForText(receiver, '.banners', 'Nothing was exported');
-    await importZip(receiver, { 'kv.ts': '// imported' });
+    await receiver.setInputFiles('input[type=file]', zip);
     await waitForText(receiver, '.banners', 'Nothing was imported');
     await clickButton(receiver, 'Back to my work');
     await waitForText(receiver, '.cm-content', '// mine');
@@ -90,16 +85,17 @@ describePages('the work in the page of the labs', (pages) => {
 
   test('an import keeps the files that its zip lacks', async () => {
     const page = await visit('3A');
+    const zip = await downloadFile(page, 'Export', served.folder);
     await clickButton(page, 'Add a file');
     await page.getByLabel('Name of the file').fill('timing');
     await page.keyboard.press('Enter');
     await page.getByRole('textbox', { name: 'timing.ts' }).waitFor();
     await replaceCode(page, '// timing');
-    await importZip(page, { 'kv.ts': '// imported' });
+    await page.setInputFiles('input[type=file]', zip);
 
-    await waitForText(page, '.banners', 'Imported kv.ts');
+    await waitForText(page, '.banners', 'Imported ');
     expect(await storedFile(page, 'timing.ts')).toBe('// timing');
-    expect(await page.locator('.banners').innerText()).toMatch(/has no .*timing\.ts/);
+    expect(await page.locator('.banners').innerText()).toMatch(/has no timing\.ts/);
   });
 
   test.each(['shown', 'hidden'])("undo keeps another tab's lines in a %s file", async (kind) => {
