@@ -75,10 +75,13 @@ export interface PropertyOptions
 /**
  * Runs a whole property test. It replays the scenario's regressions, and then searches for new
  * failures. Each distinct failure is shrunk, saved as a regression and explained. A pass prints
- * what was covered.
+ * what was covered. Await the report instead of returning it from the test, because
+ * `@fast-check/vitest` takes a returned object as a failure.
  * @throws PropertyFailed if a run fails, if no operation ran, or if a required probe was missed
  * @example
- * test('the lock is exclusive', () => testProperty(scenario), 60_000);
+ * test('the lock is exclusive', async () => {
+ *   await testProperty(scenario);
+ * }, 60_000);
  */
 export async function testProperty(
   scenario: Scenario,

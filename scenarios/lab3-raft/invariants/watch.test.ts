@@ -22,7 +22,7 @@ test.each([
       },
       ['s0'],
     );
-    const log = Object.create(new Log(), {
+    const log = Object.create(new Log(0, 0, []), {
       snapshotIndex: { value: snapshotIndex },
       lastIndex: { value: snapshotIndex },
     }) as Log;
