@@ -81,7 +81,10 @@ const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>>
   grade: [
     ['grade --impl my-raft.ts --lab 3A', 'grade leader election and explain each failure'],
     ['grade my-kv.ts --count 3', 'get a quick result with three seeds per test'],
-    [`grade 'class/*' --csv grades.csv`, 'grade a class, with one row and one report per solution'],
+    [
+      `grade 'class/*' --lab 3 --csv grades.csv`,
+      'grade a class, with one row and one report per solution',
+    ],
   ],
   test: [
     ['test ~/6.5840 --lab raft1', 'run all tests of Raft once'],

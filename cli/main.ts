@@ -18,6 +18,7 @@ import { forgetNotes } from './terminal/output.ts';
 import { overrideProgress, setIdle, watchTerminal } from './terminal/progress.ts';
 import { exitCodeOfError, isUsage, UsageError } from '../framework/harness/judge/usage-error.ts';
 import { drawRandomSeed } from './definitions/shared.ts';
+import { checkOutputOptions } from './options/output-options.ts';
 
 /** The commands, grouped as the help shows them. */
 const GROUPS: Readonly<Record<string, readonly ((root: Command) => void)[]>> = {
@@ -38,7 +39,7 @@ const DESCRIPTION = `Test distributed systems in a deterministic simulator that 
  * Builds the command-line parser. The files in `definitions/` declare only options and help. Each
  * imports its implementation when the command runs, so that small commands start quickly.
  */
-function program(isHelpComplete: boolean): Command {
+export function program(isHelpComplete: boolean): Command {
   const root = new Command('faultlab')
     .description(DESCRIPTION)
     .version(VERSION, '-V, --version', 'print the version number')
@@ -57,6 +58,7 @@ function program(isHelpComplete: boolean): Command {
   root.commandsGroup('Setup:').helpCommand('help [command]', 'show the help of a command');
   root.hook('preAction', async (_root, command) => {
     watchTerminal(`running faultlab ${command.name()}`);
+    checkOutputOptions(command);
     drawRandomSeed(command);
     const note = ['init', 'complete'].includes(command.name()) ? undefined : projectVersionNote();
     if (note !== undefined) process.stderr.write(`Note: ${note}\n`);
@@ -136,15 +138,16 @@ async function fail(error: unknown): Promise<number> {
     .find(Boolean);
   if (command === 'grade' && results !== undefined && exitCode !== ExitCode.asExpected) {
     const { writeGradescopeError } = await import('./reporters/gradescope-error.ts');
-    writeGradescopeError(results, error instanceof Error ? error.message : String(error));
+    writeGradescopeError(results, words, error instanceof Error ? error.message : String(error));
   }
   return exitCode;
 }
 
 async function printError(error: unknown): Promise<number> {
-  // Commander has already printed its message. Help and version requests are not errors.
+  // Commander has already printed its message. Help and version requests are not errors, and
+  // neither is `faultlab` alone, which prints the help.
   if (error instanceof CommanderError) {
-    return error.exitCode === 0 || error.code === 'commander.help' ? 0 : ExitCode.usage;
+    return error.exitCode === 0 || process.argv.length === 2 ? 0 : ExitCode.usage;
   }
   if (error instanceof UnknownOptionError) {
     const { unknownOptionText } = await import('./options/unknown-option.ts');

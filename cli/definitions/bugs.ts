@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { numberOfLab } from '../options/lab-names.ts';
 import { collect, withPacks } from '../options/target-options.ts';
 import { JOBS } from './shared.ts';
+import { OutputOption } from '../options/output-options.ts';
 
 export function addBugs(root: Command): void {
   const bugs = root
@@ -56,7 +57,7 @@ function addMatrix(bugs: Command): void {
     .option('--official', "also try the lab's official tests, without checks of internal state")
     .option('--passes <n>', 'number of passes over the official tests, one seed per pass', '3')
     .option('--jobs <n>', JOBS)
-    .option('--md <file>', 'also write the results as a Markdown table')
+    .addOption(new OutputOption('--md <file>', 'also write the results as a Markdown table'))
     .option('--json', 'print one line of JSON per bug, then a summary')
     .addHelpText('after', '\nExit codes: 0 all bugs caught, 1 a bug was missed, 130 interrupted.');
   withPacks(command).action(async (ids, options) => {

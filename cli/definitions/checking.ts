@@ -2,6 +2,7 @@
 import { Option, type Command } from 'commander';
 import { withTargetOptions } from '../options/target-options.ts';
 import { SCENARIO } from './shared.ts';
+import { OutputOption } from '../options/output-options.ts';
 
 /**
  * The models are listed by hand so that printing the help does not load the checker. A test
@@ -65,7 +66,12 @@ export function addCheck(root: Command): void {
     .option('--closed-maybe', 'assume that a put cannot take effect after it returned ErrMaybe')
     .option('--search', 'use the general search even if the model has a faster exact algorithm')
     .option('--json', 'print the verdict, the reason and the operations as one line of JSON')
-    .option('--html <file>', 'also write a page that shows the history and its linearization')
+    .addOption(
+      new OutputOption(
+        '--html <file>',
+        'also write a page that shows the history and its linearization',
+      ),
+    )
     .addHelpText('after', CHECK_HELP)
     .action(async (file, options) => {
       const { checkCommand } = await import('../commands/check/check.ts');

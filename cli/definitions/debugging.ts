@@ -9,6 +9,7 @@ import {
   referenceOption,
 } from '../options/target-options.ts';
 import { RUN } from './shared.ts';
+import { OutputOption } from '../options/output-options.ts';
 
 const LAST_RUN = `${RUN} (default: the run that the last report showed)`;
 
@@ -80,8 +81,12 @@ export function addReplay(root: Command): void {
     .option('--server <name>', 'with --debug: stop in this node, such as s1')
     .option('--listen <port>', 'with --debug: the port for the debugger (default: 9229)')
     .option('--metrics', 'print message, latency and event metrics instead of the trace')
-    .option('--perfetto <file>', 'export the trace for Perfetto instead of printing it')
-    .option('--shiviz <file>', 'export the trace for ShiViz, with vector clocks')
+    .addOption(
+      new OutputOption('--perfetto <file>', 'export the trace for Perfetto instead of printing it'),
+    )
+    .addOption(
+      new OutputOption('--shiviz <file>', 'export the trace for ShiViz, with vector clocks'),
+    )
     .option('--json', 'print one line of JSON per event')
     .addHelpText('after', EXPORT_HELP);
   withTargetOptions(command).action(async (named, options) => {
@@ -124,7 +129,12 @@ export function addView(root: Command): void {
     .description('show a run in the browser')
     .argument('[run]', RUN, '.faultlab/latest')
     .option('--seed <seed>', SEED)
-    .option('--out <file>', "write the page to this file (default: page.html in the run's folder)")
+    .addOption(
+      new OutputOption(
+        '--out <file>',
+        'write the page to this file (default: a file in .faultlab)',
+      ),
+    )
     .option(
       '--window <from..to>',
       'draw only the events of this time, such as 30s..40s; the graphs cover the whole run',
@@ -150,7 +160,12 @@ export function addPlay(root: Command): void {
   withPacks(command)
     .option('--seed <seed>', 'the seed of the first run')
     .option('--set <key=value>', 'set a parameter of the first run (repeatable)', collect)
-    .option('--out <file>', 'write the page to this file (default: .faultlab/play.html)')
+    .addOption(
+      new OutputOption(
+        '--out <file>',
+        'write the page to this file (default: .faultlab/play.html)',
+      ),
+    )
     .option(
       '--serve',
       'serve the page on localhost instead of writing a file, as with your own code',

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { gradeHelp } from '../commands/grade/help.ts';
 import { collect, referenceOption, withCodeOptions, withPacks } from '../options/target-options.ts';
 import { JOBS, noShrinkOption, withSeedRange, withResultOptions } from './shared.ts';
+import { OutputOption } from '../options/output-options.ts';
 
 const TESTS =
   'use the test files of this clean copy of the course instead of those in the solution';
@@ -21,7 +22,7 @@ export function addGrade(root: Command): void {
     .option(
       '--lab <lab>',
       'grade only this lab (raft), part (3C) or system (repeatable; default: every lab that ' +
-        'the solution implements)',
+        'the solution implements; required for several solutions)',
       collect,
     );
   withSeedRange(command, '1..10')
@@ -40,7 +41,7 @@ export function addGrade(root: Command): void {
     .option('--jobs <n>', JOBS)
     .option('--verbose', 'explain up to five kinds of failure instead of only the first')
     .addOption(noShrinkOption())
-    .option('--csv <file>', 'write a table with one row per solution')
+    .addOption(new OutputOption('--csv <file>', 'write a table with one row per solution'))
     .option('--resume', 'continue an interrupted grading of several solutions');
   withResultOptions(command, 'print one line of JSON per test and one per solution').addHelpText(
     'after',

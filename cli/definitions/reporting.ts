@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import { collect, withPacks } from '../options/target-options.ts';
 import { JOBS, REPORTERS, RUNS_CSV } from './shared.ts';
+import { OutputOption } from '../options/output-options.ts';
 
 const SWEEPS = 'sweep files, or folders that contain them';
 
@@ -14,9 +15,9 @@ export function addFigure(root: Command): void {
     .option('--bug <id>', 'enable a known bug, to see that it changes the figure')
     .option('--jobs <n>', JOBS)
     .option('--points', 'also print a table of the points of each curve')
-    .option('--svg <file>', 'also write the plot as SVG')
-    .option('--csv <file>', 'also write a table with one row per point')
-    .option('--html <file>', 'also write a page with the plot and the tables')
+    .addOption(new OutputOption('--svg <file>', 'also write the plot as SVG'))
+    .addOption(new OutputOption('--csv <file>', 'also write a table with one row per point'))
+    .addOption(new OutputOption('--html <file>', 'also write a page with the plot and the tables'))
     .option('--json', 'print all points as one line of JSON')
     .addHelpText(
       'after',
@@ -35,7 +36,7 @@ export function addReport(root: Command): void {
     .description('print saved results again, in any format')
     .argument('[file...]', SWEEPS, ['.faultlab'])
     .option('--reporter <name>', REPORTERS, collect)
-    .option('--csv <file>', RUNS_CSV)
+    .addOption(new OutputOption('--csv <file>', RUNS_CSV))
     .option('--json', 'print one line of JSON per seed, then a summary')
     .action(async (paths, options) => {
       const { showReport } = await import('../commands/report/report.ts');
@@ -47,7 +48,7 @@ export function addReport(root: Command): void {
     .argument('<file...>', SWEEPS)
     .requiredOption('--out <folder>', 'folder for the merged sweeps, laid out like .faultlab')
     .option('--reporter <name>', REPORTERS, collect)
-    .option('--csv <file>', RUNS_CSV)
+    .addOption(new OutputOption('--csv <file>', RUNS_CSV))
     .option('--json', 'print one line of JSON per seed, then a summary')
     .action(async (paths, options) => {
       const { mergeReports } = await import('../commands/report/report.ts');

@@ -12,6 +12,7 @@ import {
   withResultOptions,
 } from './shared.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { OutputOption } from '../options/output-options.ts';
 
 export function addRun(root: Command): void {
   const command = root
@@ -67,7 +68,7 @@ export function addSweep(root: Command): void {
       ],
     )
     .option('--metrics', 'also print all counters, measurements and probes, and the digest')
-    .option('--csv <file>', RUNS_CSV)
+    .addOption(new OutputOption('--csv <file>', RUNS_CSV))
     .option('--only-failed', 'rerun only the seeds that failed in the last sweep')
     .option('--watch', 'sweep again whenever one of your files changes, until Ctrl-C')
     .option(

@@ -78,6 +78,13 @@ export function drawRandomSeed(command: Command): void {
  * @param jsonHelp the help of `--json`, whose format depends on the command
  */
 export function withResultOptions(command: Command, jsonHelp: string): Command {
+  // Commander gives an optional value the next word, even if that is a scenario or a file.
+  const parseOptions = command.parseOptions.bind(command);
+  const isOperand = (word = '-'): boolean => !/^(-|\d[\d.]*$)/.test(word);
+  command.parseOptions = (words) =>
+    parseOptions(
+      words.map((word, i) => (word === '--bail' && isOperand(words[i + 1]) ? '--bail=1' : word)),
+    );
   return command
     .option('--bail [n]', 'stop after the first failure, or after n failures')
     .option('--reporter <name>', REPORTERS, collect)

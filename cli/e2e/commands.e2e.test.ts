@@ -131,8 +131,7 @@ describe('metrics and exports', () => {
 
   test.each([
     ['--perfetto .', /^faultlab: \.: is a folder; give a file name$/m],
-    ['--shiviz nowhere/s.log', /^faultlab: nowhere\/s\.log: cannot be written: /m],
-    ['--perfetto a --shiviz a', /--perfetto and --shiviz need different files/],
+    ['--perfetto a --shiviz a', /--perfetto and --shiviz both name a; use different files/],
     ['--perfetto a --why 3', /--why cannot be combined with an export/],
     ['--metrics --until 3', /--until cannot be combined with --metrics/],
   ])('%s is rejected', async (flags, message) => {

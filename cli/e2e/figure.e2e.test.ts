@@ -24,7 +24,6 @@ test.each([
     'unknown figure "raft/5"; choose one of lab1-mapreduce/3, lab3-raft/16, chain-replication/4, ',
   ],
   ['figure chain-replication/4 --runs 0', '--runs: '],
-  ['figure chain-replication/4 --svg no/such.svg', 'no/such.svg: cannot be written'],
 ])('%s is rejected', async (line, message) => {
   const { code, err } = await faultlab(line);
 

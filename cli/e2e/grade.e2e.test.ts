@@ -193,7 +193,7 @@ test('a CSV path that would overwrite a solution is rejected', async () => {
   const { code, err } = await grade(['grade', 'mine.mts', '--csv', './mine.mts']);
 
   expect(code).toBe(64);
-  expect(err).toContain('--csv: ./mine.mts is one of the graded files');
+  expect(err).toContain('--csv: ./mine.mts looks like source code');
   expect(readFileSync(join(folder, 'mine.mts'), 'utf8')).toBe('export const makeRaft = 1;');
 });
 

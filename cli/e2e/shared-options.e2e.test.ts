@@ -82,7 +82,7 @@ describe.each(COMMANDS)('$line', ({ line, failing, broken }) => {
     ['--reporter tap', 'unknown reporter "tap"'],
     ['--reporter junit', '--reporter junit needs a file'],
     ['--reporter dot --json', 'only one reporter can print'],
-    ['--reporter junit=a --reporter html=./a', 'two reporters would write'],
+    ['--reporter junit=a --reporter html=./a', 'junit and --reporter html both name ./a'],
     ['--reporter junit=.', 'is a folder'],
     ['--seed 1 --count 2', '--count'],
     ['--seeds 3..1', '--seeds: the range ends'],

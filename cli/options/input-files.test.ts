@@ -115,7 +115,9 @@ describe('a folder for outputs', () => {
   });
 
   test('is rejected if it cannot be created', () => {
-    expect(() => checkOutFolder(join(folder, 'a.md', 'x', 'out'))).toThrow(/a\.md is not a folder/);
+    expect(() => checkOutFolder(join(folder, 'a.md', 'x', 'out'))).toThrow(
+      /cannot be written: ENOTDIR/,
+    );
   });
 
   test('contains no partial file after a failed write', () => {
@@ -124,9 +126,9 @@ describe('a folder for outputs', () => {
     expect(() =>
       writeOutFolder(out, [
         ['one', '1'],
-        ['no/such', '2'],
+        ['x'.repeat(256), '2'],
       ]),
-    ).toThrow(/half: cannot be written: ENOENT/);
-    expect(readdirSync(folder).filter((name) => name.startsWith('half'))).toEqual([]);
+    ).toThrow(/cannot be written: ENAMETOOLONG/);
+    expect(readdirSync(out)).toEqual([]);
   });
 });

@@ -12,6 +12,7 @@ import picomatch from 'picomatch';
 import { FileError } from '../../framework/harness/files/file-error.ts';
 import { isUtf16, unreadable } from '../../framework/harness/files/node-read-text.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { checkReads } from '../../framework/harness/files/node-outputs.ts';
 
 /** An input file of a MapReduce job. */
 export interface InputFile {
@@ -39,6 +40,7 @@ export function inputFiles(patterns: readonly string[]): InputFile[] {
     const realPath = orFileError(file, () => realpathSync.native(file));
     if (!byRealPath.has(realPath)) byRealPath.set(realPath, { file, bytes });
   }
+  checkReads([...byRealPath.keys()]);
   return [...byRealPath.values()];
 }
 

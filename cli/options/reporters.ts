@@ -1,5 +1,4 @@
 /** Parses `--reporter` and `--json`, which mean the same in every command. */
-import { resolve } from 'node:path';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 
 /** The reporters that print to stdout. Only one can be active. */
@@ -38,7 +37,7 @@ export function gradescopeFile(options: ReporterOptions): string | undefined {
   return parseReporters(options).files.find(({ format }) => format === 'gradescope')?.file;
 }
 
-/** @throws UsageError if a reporter is unknown, or two reporters need the same destination */
+/** @throws UsageError if a reporter is unknown, or two reporters would print */
 export function parseReporters({
   reporter = [],
   json = false,
@@ -46,7 +45,6 @@ export function parseReporters({
 }: ReporterOptions): ReporterChoice {
   const printers: Printer[] = [];
   const files: { format: FileFormat; file: string }[] = [];
-  if (runsCsv === '') throw new UsageError('--csv: the file name is empty');
   if (runsCsv !== undefined) files.push({ format: 'csv', file: runsCsv });
   for (const word of new Set(json ? [...reporter, 'json'] : reporter)) {
     const [name = '', file] = word.split(/=(.*)/s);
@@ -56,8 +54,6 @@ export function parseReporters({
       printers.push(name);
     } else if (isOneOf(FILE_FORMATS, name)) {
       if (!file) throw new UsageError(`--reporter ${name} needs a file: ${name}=FILE`);
-      if (files.some((other) => resolve(other.file) === resolve(file)))
-        throw new UsageError(`--reporter: two reporters would write ${file}; use different files`);
       files.push({ format: name, file });
     } else {
       const known = [...PRINTERS, ...FILE_FORMATS.map((format) => `${format}=FILE`)].join(', ');

@@ -1,11 +1,9 @@
-import { writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { parseSentFailure } from '../../framework/harness/files/sent-failure-file.ts';
 import { shortHash } from '../../framework/harness/user-code/compile.ts';
-import { orFileError } from '../../framework/report/store/node-file-errors.ts';
-import { makeFolder } from '../../framework/report/store/node-make-folder.ts';
 import { OUTPUT } from '../../framework/report/store/node-output-folder.ts';
 import { planText } from '../../framework/harness/define/stored-values.ts';
+import { writeFile } from '../../framework/harness/files/node-write-file.ts';
 
 /**
  * Writes a failure that was sent from the browser as a saved run, with its code in `code/`.
@@ -25,11 +23,6 @@ export function unpackSentFailure(text: string, file: string): string {
     ['result.json', JSON.stringify({ digest })],
     ...Object.entries(files).map(([path, source]) => [`code/${path}`, source] as const),
   ] as const;
-  for (const [name, content] of contents) {
-    orFileError(join(folder, name), (path) => {
-      makeFolder(dirname(path));
-      writeFileSync(path, content);
-    });
-  }
+  for (const [name, content] of contents) writeFile(join(folder, name), content);
   return folder;
 }

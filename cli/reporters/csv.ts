@@ -3,7 +3,7 @@ import type { RunResult } from '../../framework/harness/judge/result.ts';
 import { quantitiesOf } from '../../framework/harness/sweep/quantities.ts';
 import { asName, csvText, markedIfUnicode } from '../../framework/report/export/csv.ts';
 import { storedReproLines } from '../../framework/report/repro.ts';
-import { writeReport } from './report-file.ts';
+import { writeFile } from '../../framework/harness/files/node-write-file.ts';
 import type { Reporter } from './reporter.ts';
 import { numberCell, NumberColumns } from '../../framework/report/export/number-columns.ts';
 import type { OtherRun } from '../../framework/harness/sweep/other-tests.ts';
@@ -27,14 +27,14 @@ export function csvReporter(file: string): Reporter {
     onClose() {
       const seeds = rows.length;
       const all = rows.concat(otherRows);
-      if (all.length === 0) return writeReport(file, '');
+      if (all.length === 0) return writeFile(file, '');
       const names = all[0]!.map((_, i) => [...new Set(all.flatMap((row) => [...row[i]!.keys()]))]);
       const cells = all.map((row) =>
         row.flatMap((section, i) => names[i]!.map((name) => section.get(name) ?? '')),
       );
       const table = numbers.appendTo([names.flat(), ...cells.slice(0, seeds)]);
       const others = cells.slice(seeds).map((row) => table[0]!.map((_, i) => row[i] ?? ''));
-      writeReport(file, markedIfUnicode(csvText([...table, ...others])));
+      writeFile(file, markedIfUnicode(csvText([...table, ...others])));
     },
   };
 }

@@ -1,11 +1,22 @@
 /** Leaves results for Gradescope after an error, even one in the command's arguments. */
 import { unscoredResults } from '../../tools/grade/report/node-gradescope.ts';
-import { writeReport } from './report-file.ts';
+import { writeFile } from '../../framework/harness/files/node-write-file.ts';
+import { checkOutputs } from '../options/output-options.ts';
+import { rejectIfRead } from '../../framework/harness/files/node-outputs.ts';
 
-/** Never throws, because the command is about to report the first error. */
-export function writeGradescopeError(file: string, message: string): void {
+/**
+ * Never throws, because the command is about to report the first error.
+ * @param words the command's arguments, which may not have been parsed. Each may name an input
+ */
+export function writeGradescopeError(
+  file: string,
+  words: readonly string[],
+  message: string,
+): void {
   try {
-    writeReport(file, unscoredResults(`faultlab: ${message}`));
+    rejectIfRead(file);
+    checkOutputs([{ option: '--reporter gradescope', file }], words);
+    writeFile(file, unscoredResults(`faultlab: ${message}`));
   } catch {
     // The first error may be that this file cannot be written.
   }

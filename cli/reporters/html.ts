@@ -4,7 +4,7 @@ import {
   type SweepOnPage,
 } from '../../framework/report/page/sweeps-page.ts';
 import { testsPage } from '../../framework/report/page/tests-page.ts';
-import { writeReport } from './report-file.ts';
+import { writeFile } from '../../framework/harness/files/node-write-file.ts';
 import type { Reporter } from './reporter.ts';
 
 /** Number of slowest runs to show. */
@@ -28,7 +28,7 @@ export function htmlReporter(file: string): Reporter {
       sweeps.push({ ...sweep, slowest });
     },
     onClose({ sweeps: ended, tests, notes }) {
-      writeReport(file, ended.length > 0 ? sweepsPage(sweeps) : testsPage(tests, notes));
+      writeFile(file, ended.length > 0 ? sweepsPage(sweeps) : testsPage(tests, notes));
     },
   };
 }

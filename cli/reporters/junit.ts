@@ -6,7 +6,7 @@ import {
   otherTestCases,
 } from '../../framework/report/export/junit.ts';
 import type { TestCase } from '../../framework/report/export/test-case.ts';
-import { writeReport } from './report-file.ts';
+import { writeFile } from '../../framework/harness/files/node-write-file.ts';
 import type { Reporter } from './reporter.ts';
 import { namedSummary } from '../../framework/report/compare/comparison.ts';
 import type { OtherRun } from '../../framework/harness/sweep/other-tests.ts';
@@ -25,6 +25,6 @@ export function junitReporter(file: string): Reporter {
       const cases = seeds.map((one) => ({ ...one, suite: summary.scenario }));
       suites.push(junitSuite(summary, cases), ...junitSuites(otherTestCases(summary, others)));
     },
-    onClose: ({ tests }) => writeReport(file, junitFile([...suites, ...junitSuites(tests)])),
+    onClose: ({ tests }) => writeFile(file, junitFile([...suites, ...junitSuites(tests)])),
   };
 }

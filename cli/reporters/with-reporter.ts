@@ -17,7 +17,6 @@ import { gradescopeReporter } from './gradescope.ts';
 import { htmlReporter } from './html.ts';
 import { jsonReporter } from './json.ts';
 import { junitReporter } from './junit.ts';
-import { prepareReport } from './report-file.ts';
 import { together, type Reporter } from './reporter.ts';
 import { csvReporter } from './csv.ts';
 import { withComparisons } from './comparison.ts';
@@ -50,7 +49,7 @@ const REFUSALS: ReadonlySet<string> = new Set([
  * write files. If the command ends early or does not succeed, the reports have a failure too,
  * because a CI system may read only them. Invalid arguments leave the files unchanged.
  * @param interrupted unset for a command that cannot be interrupted
- * @throws UsageError or FileError before the command starts, if a reporter cannot be used
+ * @throws UsageError before the command starts, if a reporter cannot be used
  */
 export async function withReporter(
   options: ReporterOptions & {
@@ -61,7 +60,6 @@ export async function withReporter(
   command: (reporter: Required<Reporter>) => Promise<number> | number,
 ): Promise<number> {
   const choice = parseReporters(options);
-  for (const { file } of choice.files) prepareReport(file);
   const writers = choice.files.map(({ format, file }) => WRITING[format](file));
   const printer = PRINTING[choice.printer](options.metrics);
   const sweeps: EndedSweep[] = [];

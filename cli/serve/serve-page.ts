@@ -23,19 +23,19 @@ export type Endpoints = Readonly<
 >;
 
 /**
- * Serves one page on the loopback interface until interrupted. It checks the Host header, so that
- * other websites cannot read the page through DNS rebinding.
- * @param endpoints if given, the page's URL contains a random token, which keeps out the other
- *   users of this machine, and a POST must come from the page's own origin
+ * Serves one page on the loopback interface until interrupted. The page's URL contains a random
+ * token, which keeps out the other users of this machine. The Host header is checked, so that other
+ * websites cannot read the page through DNS rebinding.
+ * @param endpoints they accept a POST only from the page's own origin
  */
 export async function servePage(
   page: () => string,
   interrupted: AbortSignal,
   isOpened: boolean,
-  endpoints?: Endpoints,
+  endpoints: Endpoints = {},
 ): Promise<number> {
-  const root = endpoints === undefined ? '/' : `/${randomBytes(16).toString('hex')}/`;
-  const routes = new Map(Object.entries(endpoints ?? {}).map(([path, f]) => [root + path, f]));
+  const root = `/${randomBytes(16).toString('hex')}/`;
+  const routes = new Map(Object.entries(endpoints).map(([path, f]) => [root + path, f]));
   const server = createServer((request, response) => {
     const { method, url = '', headers } = request;
     const isOwnHost = LOCAL_HOST.test(headers.host ?? '');

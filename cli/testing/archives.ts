@@ -1,4 +1,4 @@
-import { deflateRawSync } from 'node:zlib';
+import { crc32, deflateRawSync } from 'node:zlib';
 import { packTar } from 'modern-tar';
 
 /** An entry of a test archive. It is a file unless `kind` says otherwise. */
@@ -26,6 +26,7 @@ export function zipOf(files: readonly Packed[]): Buffer {
     const central = Buffer.alloc(46);
     central.write('PK\u0001\u0002', 'latin1');
     central.writeUInt16LE(8, 10);
+    central.writeUInt32LE(crc32(bytes), 16);
     central.writeUInt32LE(packed.length, 20);
     central.writeUInt32LE(bytes.length, 24);
     central.writeUInt16LE(path.length, 28);

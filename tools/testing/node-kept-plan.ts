@@ -1,22 +1,17 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { FileError } from '../../framework/harness/files/file-error.ts';
 import { readText } from '../../framework/harness/files/node-read-text.ts';
 import { parsePlanOrRegression } from '../../framework/harness/files/regression-file.ts';
 import { FailureNumbers } from '../../framework/harness/judge/failure-key.ts';
 import type { Plan } from '../../framework/harness/define/plan.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
-import {
-  planHash,
-  pointTo,
-  prepareFolder,
-  runFolder,
-} from '../../framework/report/store/node-output-folder.ts';
+import { planHash, pointTo, runFolder } from '../../framework/report/store/node-output-folder.ts';
 import { runOrigin } from '../../framework/report/store/node-run-origin.ts';
 import { familyOf } from './failure-family.ts';
 import type { VitestTask } from './node-vitest.ts';
 import { planText } from '../../framework/harness/define/stored-values.ts';
+import { writeFile } from '../../framework/harness/files/node-write-file.ts';
 
 /**
  * Returns a short name that no other test has. Only Vitest says which test is running. Elsewhere,
@@ -43,16 +38,11 @@ export function keepPlan(plan: Plan, result: RunResult, name: string): string {
   const index = saved.get(first)!.of(result);
   const folder = index === 0 ? first : `${first}-failure-${index + 1}`;
   const file = join(folder, 'plan.json');
-  prepareFolder(folder);
-  try {
-    // An earlier replay may have left the trace of another plan.
-    rmSync(join(folder, 'trace.ndjson'), { force: true });
-    const stored = { ...result, ...runOrigin(plan) };
-    writeFileSync(join(folder, 'result.json'), `${JSON.stringify(stored, undefined, 2)}\n`);
-    writeFileSync(file, planText(plan));
-  } catch (error) {
-    throw new FileError(file, `cannot be written: ${(error as Error).message}`);
-  }
+  const stored = { ...result, ...runOrigin(plan) };
+  writeFile(join(folder, 'result.json'), `${JSON.stringify(stored, undefined, 2)}\n`);
+  writeFile(file, planText(plan));
+  // An earlier replay may have left the trace of another plan.
+  rmSync(join(folder, 'trace.ndjson'), { force: true });
   pointTo(folder);
   return file;
 }

@@ -70,7 +70,7 @@ export interface CheckCommandOptions {
 export async function checkCommand(file: string, options: CheckCommandOptions): Promise<number> {
   const limits = new SearchLimits(options.maxSteps, options.timeout);
   const named = options.model === undefined ? undefined : await modelNamed(options.model);
-  const page = options.html === undefined ? undefined : await pageFor(options.html, file);
+  const page = options.html === undefined ? undefined : await pageFor(options.html);
   const initial = options.initial === undefined ? undefined : parseState(options.initial);
   const input = { ...(await openAs(file, options.format)), initial };
   const { format, start } = input;
@@ -164,9 +164,8 @@ async function openAs(
 }
 
 /** Returns a function that writes the HTML page. The page code is imported only when needed. */
-async function pageFor(out: string, file: string): Promise<(judged: PicturedHistory) => void> {
-  const { prepareHistoryHtml, writeHistoryHtml } = await import('./history-html.ts');
-  prepareHistoryHtml(out, file);
+async function pageFor(out: string): Promise<(judged: PicturedHistory) => void> {
+  const { writeHistoryHtml } = await import('./history-html.ts');
   return (judged) => writeHistoryHtml(out, judged);
 }
 

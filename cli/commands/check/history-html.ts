@@ -1,13 +1,11 @@
 /** Writes the page of `check --html`. This module is imported only if that option is given. */
-import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Annotation } from '../../../porcupine-ts/index.ts';
 import { FileError } from '../../../framework/harness/files/file-error.ts';
-import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
+import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
 import { judgedPage, type PicturedHistory } from '../../../framework/report/page/judged-page.ts';
 import { htmlPage } from '../../../framework/report/page/node-html-page.ts';
 import { spelled } from '../../../framework/report/text/words.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { faultsBeside } from './history-faults.ts';
 import { nameOfInput } from './history-input.ts';
 
@@ -16,22 +14,6 @@ const PAGE_BYTES = 5_000_000;
 /** String length limits to try in order, until the page is small enough. */
 const TEXT_MAX = [4000, 400, 100, 48];
 
-/**
- * Checks that the page can be written. Call it before the check, which may take long.
- * @throws UsageError, FileError if the path cannot be used
- */
-export function prepareHistoryHtml(out: string, file: string): void {
-  if (out === '-')
-    throw new UsageError(
-      '--html needs a file name, because standard output is used for the verdict',
-    );
-  prepareExport(out);
-  if (file !== '-' && real(out) !== undefined && real(out) === real(file)) {
-    throw new UsageError(`--html: ${out} would overwrite the history; choose another file`);
-  }
-}
-
-/** Writes the page atomically. */
 export function writeHistoryHtml(out: string, judged: PicturedHistory): void {
   const annotations = [...judged.annotations, ...faultsOf(judged)];
   const file = nameOfInput(judged.file);
@@ -42,7 +24,7 @@ export function writeHistoryHtml(out: string, judged: PicturedHistory): void {
     page = htmlPage(title, dataOf(textMax));
     if (Buffer.byteLength(page) <= PAGE_BYTES) break;
   }
-  writeExport(out, [page]);
+  writeFile(out, page);
   process.stderr.write(`page: ${out} (${sizeText(Buffer.byteLength(page))})\n`);
 }
 
@@ -56,14 +38,6 @@ function faultsOf({ annotations, file, history }: PicturedHistory): Annotation[]
     if (!(error instanceof FileError)) throw error;
     process.stderr.write(`page: the run's faults are not shown: ${error.message}`);
     return [];
-  }
-}
-
-function real(file: string): string | undefined {
-  try {
-    return realpathSync(file);
-  } catch {
-    return undefined;
   }
 }
 

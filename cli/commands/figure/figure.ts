@@ -14,7 +14,7 @@ import {
 import { figurePage } from '../../../framework/report/figure/page.ts';
 import { figureSvg } from '../../../framework/report/figure/svg.ts';
 import { figureCsv, figureText } from '../../../framework/report/figure/text.ts';
-import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
+import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
 import { listedPacks, packs } from '../../../scenarios/loaded-packs.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { parseCount } from '../../options/seeds.ts';
@@ -43,14 +43,13 @@ export async function figureCommand(
   if (name === undefined) return listFigures(options);
   const figure = figureOf(name);
   const { svg, csv, html, json = false } = options;
-  for (const file of [svg, csv, html]) if (file !== undefined) prepareExport(file);
   const count = options.runs === undefined ? undefined : parseCount('--runs', options.runs);
   const samples = await measure(figure, count, options);
   if (samples === undefined) return ExitCode.interrupted;
   const curves = measuredCurves(figure, samples);
-  if (svg !== undefined) writeExport(svg, [figureSvg(figure, curves)]);
-  if (csv !== undefined) writeExport(csv, [figureCsv(curves)]);
-  if (html !== undefined) writeExport(html, [figurePage(figure, curves)]);
+  if (svg !== undefined) writeFile(svg, figureSvg(figure, curves));
+  if (csv !== undefined) writeFile(csv, figureCsv(curves));
+  if (html !== undefined) writeFile(html, figurePage(figure, curves));
   if (json) printJson({ format: 1, figure: name, kind: figure.kind, bug: options.bug, curves });
   else print(figureText(figure, curves, options.points === true, options.bug));
   return curves.every(isExpected) ? ExitCode.asExpected : ExitCode.violation;

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { resolve, join } from 'node:path';
+import { join } from 'node:path';
 import pc from 'picocolors';
 import { isGoCode } from '../../../framework/go/wasm/node-loader.ts';
 import { ownPacks, packs } from '../../../scenarios/loaded-packs.ts';
@@ -14,12 +14,12 @@ import {
   type GradeRow,
 } from '../../../tools/grade/grade-rows.ts';
 import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
-import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
+import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
 import { limitPrinting } from '../../../framework/harness/workers/node-thread.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { gradeClass, type ClassJob } from './class/grade-class.ts';
 import { listSubmissions } from './class/list-submissions.ts';
-import { findSolution } from '../../../tools/grade/class/submissions.ts';
+import { findSolution, hasArchiveContent } from '../../../tools/grade/class/submissions.ts';
 import { keptFolder } from '../../../tools/grade/class/kept.ts';
 import { grade } from '../../../tools/grade/solution/grade-file.ts';
 import { host } from './host.ts';
@@ -52,6 +52,8 @@ import { withReporter } from '../../reporters/with-reporter.ts';
 import { rangeText } from '../../../framework/harness/define/seed-range.ts';
 import { clean } from '../../../framework/report/text/fold.ts';
 import { typeErrorLines, typeErrors } from './watch/type-errors.ts';
+import { destinationOf } from '../../../framework/harness/files/node-destination.ts';
+import { checkReads } from '../../../framework/harness/files/node-outputs.ts';
 
 export interface GradeOptions extends JobsOption, ModeOptions, PackOptions, ReporterOptions {
   readonly impl?: readonly string[];
@@ -87,8 +89,13 @@ export async function gradeCommand(
   named: readonly string[],
   options: GradeOptions,
 ): Promise<number> {
-  // Check this first, because `--bail FILE` takes the file as its value.
-  parseBail(options.bail);
+  // Upload services remove extensions, so the name of a submission may not reveal an archive.
+  if (options.csv !== undefined && existsSync(options.csv) && hasArchiveContent(options.csv)) {
+    throw new UsageError(
+      `--csv: ${options.csv} is an archive, and would be replaced; put the name of the output ` +
+        'directly after --csv',
+    );
+  }
   const project = named.length === 0 && options.impl === undefined ? projectSolution() : undefined;
   const files = project === undefined ? named : [project];
   const interrupted = onInterrupt();
@@ -141,8 +148,14 @@ async function gradeOnce(
   const marks = solutionExports(packs, labs);
   const extraMs = options.duration === undefined ? undefined : parseDuration(options.duration);
   const timeoutMs = parseTimeout(options.timeout);
-  const names = listSubmissions(patterns, csv);
+  const names = listSubmissions(patterns);
   const isPublished = checkGradescope(options, names);
+  if (names.length > 1 && options.lab === undefined) {
+    throw new UsageError(
+      `grade: ${names.length} solutions need --lab, so that all get the same tests; for ` +
+        'example, add --lab 3, or --lab 2 --lab 3A',
+    );
+  }
   const jobs = options.jobs === undefined ? undefined : jobsFor(options, Infinity);
   const name = names[0]!;
   // A scored grade reports a solution that cannot be found in that solution's own row.
@@ -182,7 +195,6 @@ async function gradeScored(
 ): Promise<number> {
   const { options, interrupted } = round;
   const { csv, resume: isResumed = false } = options;
-  if (csv !== undefined) prepareCsv(csv, names);
   limitPrinting(MAX_PRINTED_BYTES);
   const isClass = names.length > 1;
   const isText = printsText(options);
@@ -223,7 +235,9 @@ function checkGradescope(options: GradeOptions, names: readonly string[]): boole
 
 /** @param text prints the grade, unless the options select another way to print it */
 function reporterFor({ options, reporter }: Round, text: Reporter, isScored: boolean): Reporter {
-  return together(printsText(options) ? text : {}, reporter, asTests(reporter, isScored), {
+  // At the start of a grade, the solution has been loaded, so its files are known.
+  const guard: Reporter = { onGradeStart: () => checkReads() };
+  return together(guard, printsText(options) ? text : {}, reporter, asTests(reporter, isScored), {
     onUnfinished: printInterruption,
   });
 }
@@ -281,20 +295,18 @@ async function collectGrades(
   seeds: string,
 ): Promise<Grade[]> {
   const done: Grade[] = [];
-  for await (const grade of grades) {
-    done.push(grade);
-    if (csv === undefined) continue;
+  const write = (): void => {
+    if (csv === undefined) return;
     const rest = names.slice(done.length).map((name) => unjudged(name, 'not started'));
     // Without a byte order mark, spreadsheets do not read the file as UTF-8.
-    writeExport(csv, ['\uFEFF', gradesCsv([...done, ...rest], seeds)]);
+    writeFile(csv, ['\uFEFF', gradesCsv([...done, ...rest], seeds)]);
+  };
+  // A pipe or a terminal would show every version of the table, so it gets only the last one.
+  const isRewritten = csv !== undefined && destinationOf(csv).kind === 'entry';
+  for await (const grade of grades) {
+    done.push(grade);
+    if (isRewritten) write();
   }
+  if (!isRewritten) write();
   return done;
-}
-
-/** Checks that the CSV file can be written, before any time is spent on grading. */
-function prepareCsv(csv: string, files: readonly string[]): void {
-  if (files.some((file) => resolve(file) === resolve(csv))) {
-    throw new UsageError(`--csv: ${csv} is one of the graded files; choose another name`);
-  }
-  prepareExport(csv);
 }

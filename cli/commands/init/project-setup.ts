@@ -1,13 +1,13 @@
 /** The files that let a project from `init` find Faultlab on any machine. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { updateBuild } from '../../../framework/harness/files/node-clone.ts';
 import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
 import { readSource } from '../../../framework/harness/user-code/node-source-text.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
-import { makeFolder } from '../../../framework/report/store/node-make-folder.ts';
 import { readManifest } from '../../options/manifest.ts';
 import { INSTALL_SCRIPT, INSTALLATIONS } from '../../options/project-version.ts';
+import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
 
 const SHARED = 'examples/skeletons/shared';
 
@@ -41,10 +41,7 @@ export function setUpProject(folder: string): string[] {
     [INSTALL_SCRIPT]: shared(INSTALL_SCRIPT),
     [INSTALLATIONS]: `${JSON.stringify(installations(folder))}\n`,
   };
-  for (const [name, text] of Object.entries(files)) {
-    orFileError(folder, () => makeFolder(dirname(join(folder, name))));
-    orFileError(join(folder, name), (file) => writeFileSync(file, text));
-  }
+  for (const [name, text] of Object.entries(files)) writeFile(join(folder, name), text);
   appendUnless(join(folder, 'README.md'), INSTALL_SCRIPT, shared('README.md'));
   for (const name of IGNORED) appendUnless(join(folder, '.gitignore'), `\n${name}`, `${name}\n`);
   return ['.gitignore', INSTALL_SCRIPT];
@@ -64,5 +61,5 @@ export function appendUnless(file: string, mark: string, text: string): void {
   const before = existsSync(file) ? orFileError(file, readSource, 'read') : '';
   if (`\n${before}`.includes(mark)) return;
   const gap = before === '' || before.endsWith('\n') ? '' : '\n';
-  orFileError(file, () => writeFileSync(file, before + gap + text));
+  writeFile(file, before + gap + text);
 }

@@ -1,6 +1,5 @@
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
-import { makeFolder } from '../../../framework/report/store/node-make-folder.ts';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import type { Pack } from '../../../framework/harness/pack/pack.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
 import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
@@ -9,6 +8,7 @@ import { CONSOLE_TYPES } from '../../../framework/harness/user-code/console-type
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { appendUnless, setUpProject } from './project-setup.ts';
 import { labsIn, OWN_SYSTEM, type LabTemplate } from './template-names.ts';
+import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
 
 /** The folder of the skeletons, where they are type-checked with the other sources. */
 const FOLDER = 'examples/skeletons';
@@ -44,11 +44,9 @@ export function writeSkeleton(kind: string, folder: string): readonly string[] {
   }
   const files = [...templates].map(([name, text]) => ({ name, text: filledIn(text, values) }));
   for (const { name, text } of files) {
-    orFileError(folder, () => makeFolder(dirname(join(folder, name))));
     if (name === 'README.md' && existsSync(join(folder, name)))
       appendUnless(join(folder, name), text, `\n${text}`);
-    // `wx` never overwrites a file that appeared after the folder was checked.
-    else orFileError(join(folder, name), (file) => writeFileSync(file, text, { flag: 'wx' }));
+    else writeFile(join(folder, name), text, { isNew: true });
   }
   return [...files.map(({ name }) => name), ...setUpProject(folder)];
 }

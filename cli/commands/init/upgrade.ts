@@ -10,6 +10,7 @@ import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { print } from '../../terminal/output.ts';
 import { setUpProject } from './project-setup.ts';
 import { setIdle } from '../../terminal/progress.ts';
+import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
 
 /** `init --upgrade`: moves the project in the current folder to the installed Faultlab. */
 export function upgradeCommand(): number {
@@ -35,7 +36,7 @@ function updateHandouts(folder: string): void {
     const [own, current] = [join(folder, name), join(source, name)];
     if (existsSync(own) && readFileSync(own).equals(readFileSync(current))) continue;
     if (existsSync(own)) copyPath(own, join(saved, name));
-    copyPath(current, own);
+    writeFile(own, [readFileSync(current)]);
   }
   if (existsSync(saved)) print(`Updated the handouts. The previous ones are in ${saved}`);
 }

@@ -1,6 +1,6 @@
 import { ownPacks, packs } from '../../../scenarios/loaded-packs.ts';
 import { Registry } from '../../../framework/harness/pack/registry.ts';
-import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
+import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
 import { summariseMatrix, type MatrixRow } from '../../../tools/grade/matrix/kill-matrix.ts';
 import { markdownMatrix } from '../../../tools/grade/matrix/markdown-matrix.ts';
 import { headline, MatrixTable } from '../../../tools/grade/matrix/text-matrix.ts';
@@ -59,7 +59,6 @@ export async function matrixCommand(
   const registry = new Registry(packs);
   const cells = cellsOf(registry, chosen);
   if (cells.length === 0) throw new UsageError(nothingToDo(options));
-  if (md !== undefined) prepareExport(md);
   const jobs = Math.min(cells.length, jobsFor(options, cells.length * ranges));
   const interrupted = onInterrupt();
   const startedMs = performance.now();
@@ -96,7 +95,7 @@ export async function matrixCommand(
   else print(table.end(summary));
   if (md !== undefined) {
     const text = [...headline(summary).map((line) => `- ${line}`), '', markdownMatrix(rows, most)];
-    writeExport(md, [`${text.join('\n')}\n`]);
+    writeFile(md, `${text.join('\n')}\n`);
   }
   return summary.exitCode;
 }

@@ -13,7 +13,6 @@ test.each<[string, Partial<MatrixCommandOptions>, RegExp]>([
   ['R13', { scenario: ['kv/chaos'] }, /^--scenario: none of kv\/chaos belongs to the same lab/],
   ['R13', { scenario: ['nosuch/*'] }, /^no scenario matches "nosuch/],
   ['R13', { lab: '5' }, /^--lab: none of the selected bugs belongs to lab 5/],
-  ['R13', { md: 'no/such/folder.md' }, /^no\/such\/folder.md: cannot be written/],
 ])('a matrix of %s with %o is rejected before anything runs', async (id, options, message) => {
   await expect(matrixCommand([id], { ...usual, ...options })).rejects.toThrow(message);
 });

@@ -4,8 +4,8 @@ import type { RunSpec } from '../../../framework/harness/pack/run-spec.ts';
 import { isPath } from '../../../framework/harness/load/node-load-target.ts';
 import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { playgroundPage } from '../../../framework/report/page/node-html-page.ts';
-import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
-import { prepareFolder } from '../../../framework/report/store/node-output-folder.ts';
+import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
+import { OUTPUT } from '../../../framework/report/store/node-output-folder.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
 import { targetSpec } from '../../options/target-spec.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
@@ -33,7 +33,6 @@ export interface PlayCommandOptions extends Pick<
   readonly open?: boolean;
 }
 
-const FOLDER = '.faultlab';
 const TITLE = 'Playground · Faultlab';
 
 /**
@@ -79,7 +78,7 @@ async function playBuiltIn(
   options: PlayCommandOptions,
 ): Promise<number> {
   const pack = packNamed(packs, what);
-  const { out = join(FOLDER, 'play.html'), serve = false, open = true } = options;
+  const { out = join(OUTPUT, 'play.html'), serve = false, open = true } = options;
   if (serve && options.out !== undefined) {
     throw new UsageError('--serve cannot be combined with --out, because it writes no file');
   }
@@ -87,9 +86,7 @@ async function playBuiltIn(
   const start = withOptions(isScenario ? { scenario: what, seed: '1' } : playgroundSpec(pack));
   const html = playgroundPage(TITLE, pack.name, start);
   if (serve) return await servePage(() => html, onInterrupt(), open);
-  if (options.out === undefined) prepareFolder(FOLDER);
-  prepareExport(out);
-  writeExport(out, [html]);
+  writeFile(out, html);
   print(out);
   if (open) openInBrowser(out);
   return ExitCode.asExpected;

@@ -1,7 +1,7 @@
 import { Trace } from '../../../sim/index.ts';
 import { perfettoJson } from '../../../framework/report/export/perfetto.ts';
 import { shivizText } from '../../../framework/report/export/shiviz.ts';
-import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
+import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import type { ViewOptions } from '../../terminal/trace-view.ts';
@@ -34,20 +34,10 @@ export function hasPage({ metrics, perfetto, shiviz }: ExportOptions): boolean {
 }
 
 /**
- * Rejects conflicting options and unwritable files before anything runs.
- * @throws UsageError, FileError
+ * Rejects the options that select a part of a run, if the output covers the whole run.
+ * @throws UsageError
  */
-export function prepareExports(options: ExportOptions & ViewOptions): void {
-  const { perfetto, shiviz } = options;
-  if (perfetto !== undefined && perfetto === shiviz) {
-    throw new UsageError(
-      `--perfetto and --shiviz need different files, but both are "${perfetto}"`,
-    );
-  }
-  for (const { file } of asked(options)) {
-    if (file === '') throw new UsageError('--perfetto, --shiviz: the file name is empty');
-    prepareExport(file);
-  }
+export function checkExportOptions(options: ExportOptions & ViewOptions): void {
   if (hasPage(options)) return;
   const views = [
     'from',
@@ -73,7 +63,7 @@ export function prepareExports(options: ExportOptions & ViewOptions): void {
 export function writeExports(options: ExportOptions, report: JobReport): Exported[] {
   const files = asked(options);
   const trace = Trace.from(report.trace);
-  for (const { file, kind } of files) writeExport(file, WRITERS[kind](report, trace));
+  for (const { file, kind } of files) writeFile(file, WRITERS[kind](report, trace));
   return files;
 }
 

@@ -1,5 +1,4 @@
 import { createInterface, type Interface } from 'node:readline';
-import { writeFileSync } from 'node:fs';
 import pc from 'picocolors';
 import { Trace } from '../../../sim/index.ts';
 import { FileError } from '../../../framework/harness/files/file-error.ts';
@@ -28,6 +27,7 @@ import type { ReplayOptions } from './replay.ts';
 import { driftOf } from '../../running/drift.ts';
 import { planText } from '../../../framework/harness/define/stored-values.ts';
 import { setIdle } from '../../terminal/progress.ts';
+import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
 
 /** The options of `replay` that cannot be combined with `--step`. */
 const INCOMPATIBLE = [
@@ -164,9 +164,5 @@ function asStepped(report: JobReport, name: string): SteppedRun {
 }
 
 function savePlan(file: string, plan: Plan): void {
-  try {
-    writeFileSync(file, planText(plan), { flag: 'wx' });
-  } catch (error) {
-    throw new FileError(file, `cannot be written: ${(error as Error).message}`);
-  }
+  writeFile(file, planText(plan), { isNew: true });
 }

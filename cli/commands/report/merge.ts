@@ -1,6 +1,4 @@
-import { closeSync, existsSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
-import { makeFolder } from '../../../framework/report/store/node-make-folder.ts';
+import { existsSync } from 'node:fs';
 import { FileError } from '../../../framework/harness/files/file-error.ts';
 import {
   parseSeedRange,
@@ -8,7 +6,6 @@ import {
   seedCount,
 } from '../../../framework/harness/define/seed-range.ts';
 import type { SweepHeader } from '../../../framework/harness/files/sweep-file.ts';
-import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
 import {
   sweepName,
   sweepPath,
@@ -22,6 +19,7 @@ import { sum } from '../../../framework/harness/sum.ts';
 import type { RunResult } from '../../../framework/harness/judge/result.ts';
 import { groupBy } from '../../../framework/harness/group-by.ts';
 import { printNotes } from '../../terminal/output.ts';
+import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
 
 /**
  * Groups shards by scenario and by row of a comparison, and sorts them by seed.
@@ -119,31 +117,24 @@ export function mergeSweep(
   const path = sweepPath(sweepName(header), undefined, folder);
   if (existsSync(path))
     throw new FileError(path, 'already exists; choose another folder for --out');
-  const next = `${path}-${process.pid}`;
-  orFileError(path, () => makeFolder(dirname(path)));
-  const file = orFileError(path, () => openSync(next, 'w'));
-  try {
-    const write = (line: object): void => {
-      orFileError(path, () => writeFileSync(file, `${JSON.stringify(line)}\n`));
-    };
-    const progress = new SweepProgress(header, reporter);
-    write(header);
+  const progress = new SweepProgress(header, reporter);
+  const line = (value: object): string => `${JSON.stringify(value)}\n`;
+  let summary!: SweepSummary;
+  function* content(): Generator<string | Uint8Array> {
+    yield line(header);
     const programs: Programs = new Map();
     let nextSeed = parseSeedRange(header.whole).first;
     for (const part of parts) {
-      if (part.range.first !== nextSeed) write({ nextSeed: part.range.first });
+      if (part.range.first !== nextSeed) yield line({ nextSeed: part.range.first });
       nextSeed = part.range.first + addShard(part, progress, programs);
-      part.copyResults(file, path);
+      yield* part.resultBytes();
     }
-    const summary = summaryOf(parts, progress);
-    write({ summary });
-    progress.end(summary, new Map());
-    orFileError(path, () => renameSync(next, path));
-    return { path, summary };
-  } finally {
-    closeSync(file);
-    rmSync(next, { force: true });
+    summary = summaryOf(parts, progress);
+    yield line({ summary });
   }
+  writeFile(path, content(), { isNew: true });
+  progress.end(summary, new Map());
+  return { path, summary };
 }
 
 /** The hash of each Node.js program that a sweep has loaded, and a shard that has that hash. */

@@ -12,6 +12,8 @@ import { FileError } from '../../../framework/harness/files/file-error.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { GRADE_ONLY, gradescopeFile, type ReporterOptions } from '../../options/reporters.ts';
+import { checkReads } from '../../../framework/harness/files/node-outputs.ts';
+import { checkWritableFolder } from '../../../framework/harness/files/node-write-file.ts';
 
 /** `report show [file...]`: prints the results of saved sweeps. */
 export function showReport(paths: readonly string[], options: ReporterOptions): Promise<number> {
@@ -26,6 +28,8 @@ export interface MergeOptions extends ReporterOptions {
 
 /** `report merge <file...> --out DIR`: combines the shards of sweeps. */
 export function mergeReports(paths: readonly string[], options: MergeOptions): Promise<number> {
+  if (options.out === '') throw new UsageError('--out: the folder name is empty');
+  checkWritableFolder(options.out);
   return withSweepReporter(options, (reporter) => mergeSweeps(paths, options.out, reporter));
 }
 
@@ -90,7 +94,9 @@ function foldersBeside({ path }: StoredSweep, { groups }: SweepSummary): Map<str
  * @throws FileError if a folder contains none
  */
 export function storedSweeps(paths: readonly string[]): StoredSweep[] {
-  return paths.flatMap(filesIn).map((path) => StoredSweep.open(path));
+  const files = paths.flatMap(filesIn);
+  checkReads(files);
+  return files.map((path) => StoredSweep.open(path));
 }
 
 function filesIn(path: string): string[] {

@@ -33,6 +33,7 @@ import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
 import { isTimed, parseExperiment } from '../../../framework/harness/experiment/settings.ts';
 import type { Job } from '../../../framework/harness/job/job.ts';
+import { checkWritable } from '../../../framework/harness/files/node-write-file.ts';
 
 const MAX_TRACED_EVENTS = 2_000_000;
 
@@ -65,6 +66,7 @@ async function runOnce(
 ): Promise<number> {
   const { scenario, choices, job, file, expected } = subject(what, options);
   if (options.out !== undefined) checkOutFolder(options.out);
+  if (options.update === true && expected !== undefined) checkWritable(file!);
   const runs = await Runs.open(scenario, choices, interrupted);
   try {
     const name = 'seed' in job.from ? job.from.seed : basename(file ?? '', '.json');

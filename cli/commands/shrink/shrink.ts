@@ -24,7 +24,7 @@ import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { printExplainedOutcome } from '../../terminal/print-outcome.ts';
 import { print, printJson } from '../../terminal/output.ts';
-import { regressionName, saveRegression } from '../../running/save-regression.ts';
+import { checkSave, regressionName, saveRegression } from '../../running/save-regression.ts';
 import { Runs } from '../../runs.ts';
 import { selectedSeeds } from '../../options/seeds.ts';
 import { shrinkRuns } from '../../running/shrink-runs.ts';
@@ -47,6 +47,7 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
   const maxRuns = runLimit(options.maxRuns);
   const seeds = selectedSeeds(options);
   const found = subject(what, options);
+  if (options.save !== undefined) checkSave(options.save, found.choices.bug);
   const interrupted = onInterrupt();
   const runs = await Runs.open(found.scenario, found.choices, interrupted);
   try {

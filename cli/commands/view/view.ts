@@ -1,13 +1,16 @@
 import { existsSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { Registry } from '../../../framework/harness/pack/registry.ts';
 import { spelled, titleOf, warningLines } from '../../../framework/report/text/run.ts';
 import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
-import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
+import {
+  checkWritableFolder,
+  writeFile,
+} from '../../../framework/harness/files/node-write-file.ts';
 import {
   ownFolder,
-  prepareFolder,
+  OUTPUT,
   runFolder,
   SHRUNK,
   UNSHRUNK,
@@ -43,7 +46,7 @@ import { invariantCode } from './invariant-code.ts';
 import { parseWindow, runForPage } from './window.ts';
 
 export interface ViewCommandOptions extends SubjectOptions {
-  /** Path of the page. Default: `page.html` in the run's folder. */
+  /** Path of the page. Default: a file in `.faultlab/`. */
   readonly out?: string;
   /** The time whose events are drawn, such as `30s..40s`. Default: as much as fits. */
   readonly window?: string | undefined;
@@ -81,8 +84,7 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
   const test = savedTestRun(what, options);
   if (test !== undefined) {
     if (window) throw new UsageError("--window cannot be used with a run of the course's tests");
-    const out = options.out ?? join(what, 'page.html');
-    prepareExport(out);
+    const out = options.out ?? pageOfFolder(what);
     const report =
       options.source === false ? { ...test.report, recording: undefined } : test.report;
     const ownViews = await test.loadViews();
@@ -90,7 +92,7 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     return await showPage(pageOf(report, remarks, { ownViews }), () => out, options);
   }
   const { scenario, choices, isOtherCode, job, file, recorded } = subject(what, options);
-  if (options.out !== undefined) prepareOut(options.out, file);
+  if (options.out === undefined && options.serve !== true) checkWritableFolder(OUTPUT);
   const interrupted = onInterrupt();
   const runs = await Runs.open(scenario, choices, interrupted);
   let page: ViewedRun;
@@ -216,7 +218,7 @@ function serveRun(
 }
 
 function writePage({ html, report }: ViewedRun, out: string, options: ViewCommandOptions): void {
-  writeExport(out, [html]);
+  writeFile(out, html);
   const { scenario: name, seed, verdict } = report.result;
   const bytes = Buffer.byteLength(html);
   const hasSource = (report.recording?.events.length ?? 0) > 0 || report.invariant !== undefined;
@@ -308,26 +310,21 @@ function driftedPage(report: JobReport, file: string | undefined, drift: string)
   return pageOf({ ...report, ...saved, picture: undefined, recording: undefined }, [remark]);
 }
 
-/**
- * Checks that the page can be written. Call it before the run, which may take long.
- * @throws UsageError, FileError if the path cannot be used
- */
-function prepareOut(out: string, file: string | undefined): void {
-  if (file !== undefined && resolve(out) === resolve(file)) {
-    throw new UsageError(`--out: ${out} would overwrite the plan; choose another file`);
-  }
-  prepareExport(out);
+/** Returns the path of a page that the user has not named. It is always in `.faultlab/`. */
+function defaultOut({ result, plan }: JobReport, file: string | undefined): string {
+  if (file === undefined)
+    return pageOfFolder(ownFolder(runFolder(result.scenario, result.seed), plan));
+  const isSavedRun = existsSync(join(dirname(file), 'result.json'));
+  return isSavedRun ? pageOfFolder(dirname(file)) : pageNamed(basename(file, '.json'));
 }
 
-/**
- * Returns the page's path: in the run's folder, or in the working directory for a standalone plan.
- */
-function defaultOut({ result, plan }: JobReport, file: string | undefined): string {
-  if (file !== undefined) {
-    const isKept = existsSync(join(dirname(file), 'result.json'));
-    return isKept ? join(dirname(file), 'page.html') : `${basename(file, '.json')}.html`;
-  }
-  const folder = ownFolder(runFolder(result.scenario, result.seed), plan);
-  prepareFolder(folder);
-  return join(folder, 'page.html');
+/** Returns `page.html` in a run's folder, unless that folder is outside `.faultlab/`. */
+function pageOfFolder(folder: string): string {
+  const path = relative(OUTPUT, folder);
+  const isOutside = path.split(sep)[0] === '..' || isAbsolute(path);
+  return isOutside ? pageNamed(basename(resolve(folder))) : join(folder, 'page.html');
+}
+
+function pageNamed(name: string): string {
+  return join(OUTPUT, 'pages', `${name}.html`);
 }

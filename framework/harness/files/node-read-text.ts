@@ -3,6 +3,7 @@ import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { utf16Of } from '../../nodejs/load/build-sources.ts';
 import { FileError } from './file-error.ts';
+import { checkReads } from './node-outputs.ts';
 
 /** The maximum length of a string in Node, in bytes of ASCII. */
 const MAX_BYTES = 0x1fffffe8;
@@ -27,6 +28,7 @@ export function readText(file: string): string {
  * @throws FileError
  */
 export function* textPieces(file: string): Generator<string, void> {
+  checkReads([file]);
   const { size = 0 } = statSync(file, { throwIfNoEntry: false }) ?? {};
   // Read a small file whole, so that encoding errors are reported before any line is parsed.
   if (size <= PIECE_BYTES || size > MAX_BYTES) return yield readText(file);
@@ -147,6 +149,7 @@ function decodeText(bytes: Buffer, name: string): string {
 }
 
 function piecesOf(file: string): TextPieces {
+  checkReads([file]);
   const pieces = new TextPieces(file);
   let opened: number | undefined;
   try {

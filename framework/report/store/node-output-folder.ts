@@ -1,12 +1,10 @@
 import { createHash } from 'node:crypto';
 import {
   accessSync,
-  closeSync,
   constants,
   existsSync,
   linkSync,
   lstatSync,
-  openSync,
   renameSync,
   rmSync,
   statSync,
@@ -15,9 +13,9 @@ import {
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { threadId } from 'node:worker_threads';
 import { copyPath } from '../../harness/files/node-copy.ts';
-import { writeExport, writePieces } from './node-export-file.ts';
+import { writeFile } from '../../harness/files/node-write-file.ts';
 import { orFileError, trySaving } from './node-file-errors.ts';
-import { makeFolder } from './node-make-folder.ts';
+import { makeFolder } from '../../harness/files/node-make-folder.ts';
 import { runOrigin } from './node-run-origin.ts';
 import { Trace } from '../../../sim/index.ts';
 import { TRACE_FORMAT, type TraceHeader } from '../../harness/files/trace-file.ts';
@@ -146,8 +144,7 @@ function located(plan: Plan): Plan {
 
 function writeRunFiles(folder: string, plan: Plan, report: JobReport, maxTraceMb: number): void {
   const { result, history, model, reading, trace, metrics } = report;
-  // Write atomically, because the plan may be the one from which this run was started.
-  const write = (name: string, text: string): void => writeExport(join(folder, name), [text]);
+  const write = (name: string, text: string): void => writeFile(join(folder, name), text);
   const stored = {
     ...result,
     ...runOrigin(plan),
@@ -204,10 +201,7 @@ export function writeOriginalPlan(folder: string, plan: Plan): void {
 
 function writeOtherPlan(folder: string, name: string, plan: Plan): string | undefined {
   const file = `${folder}/${name}`;
-  const isSaved = trySaving(folder, () => {
-    prepareFolder(folder);
-    writeExport(file, [planText(located(plan))]);
-  });
+  const isSaved = trySaving(folder, () => writeFile(file, planText(located(plan))));
   if (isSaved) copyToSharedFolder(folder, [name]);
   return isSaved ? file : undefined;
 }
@@ -235,26 +229,18 @@ function writeLines(
   function* fitting(): Generator<string, undefined> {
     for (const line of jsonLines(header, lines)) {
       bytes += Buffer.byteLength(line);
-      if (bytes > maxBytes) return;
+      if (bytes > maxBytes) throw new RangeError(`${path} is too large`);
       yield line;
     }
   }
-  orFileError(path, () => {
-    // The file's other name belongs to an experiment, which must keep its content.
-    if ((lstatSync(path, { throwIfNoEntry: false })?.nlink ?? 1) > 1) rmSync(path);
-    const file = openSync(path, 'w');
-    try {
-      writePieces(file, fitting());
-    } catch (error) {
-      // A file that is cut off would look like a shorter run, and would keep the disk full.
-      rmSync(path);
-      throw error;
-    } finally {
-      closeSync(file);
-    }
-    if (bytes > maxBytes) rmSync(path);
-  });
-  return bytes <= maxBytes;
+  try {
+    writeFile(path, fitting());
+    return true;
+  } catch (error) {
+    removeStale(path);
+    if (bytes > maxBytes) return false;
+    throw error;
+  }
 }
 
 function* jsonLines(header: object, lines: Iterable<object>): Generator<string, undefined> {

@@ -1,7 +1,4 @@
-import { writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
-import { orFileError } from './node-file-errors.ts';
-import { makeFolder } from './node-make-folder.ts';
+import { join, resolve } from 'node:path';
 import type { Plan } from '../../harness/define/plan.ts';
 import { parseRegression, type Regression } from '../../harness/files/regression-file.ts';
 import { packageFile } from '../../harness/files/node-package-file.ts';
@@ -13,28 +10,30 @@ import {
   withFaultsPath,
 } from '../../harness/regression/node-code-paths.ts';
 import { withTags, withUnstored } from '../../harness/define/stored-values.ts';
+import { writeFile } from '../../harness/files/node-write-file.ts';
 
 /** The folder in which a clone saves the plans of known bugs, which must continue to fail. */
 const OWN = join('scenarios', 'regressions');
 
-/** Returns the path of a named regression, relative to the working directory. */
-export function regressionFile(name: string, { code }: Plan): string {
-  const isOwn = code?.specimen !== undefined && resolve(OWN) === packageFile(OWN);
-  return join(isOwn ? OWN : 'regressions', `${name}.json`);
+/** Returns the folder of a new regression, relative to the working directory. */
+export function regressionFolder(bug: string | undefined): string {
+  return bug !== undefined && resolve(OWN) === packageFile(OWN) ? OWN : 'regressions';
 }
 
 /**
  * Saves a regression.
+ * @param isNew true to fail if the file exists
  * @throws FileError if the file cannot be written
  */
-export function writeRegression(file: string, regression: Regression): void {
+export function writeRegression(
+  file: string,
+  regression: Regression,
+  { isNew = false }: { readonly isNew?: boolean } = {},
+): void {
   const plan = withFaultsPath(withUnstored(regression.plan), (path) => portablePath(path, file));
   const { code } = plan;
   const stored = { ...regression, plan: { ...plan, code: code && portableCode(code, file) } };
-  orFileError(file, () => {
-    makeFolder(dirname(file));
-    writeFileSync(file, `${JSON.stringify(withTags(stored), undefined, 2)}\n`);
-  });
+  writeFile(file, `${JSON.stringify(withTags(stored), undefined, 2)}\n`, { isNew });
 }
 
 /**

@@ -3,16 +3,16 @@
  * file is not in the run's folder, because a sweep, a grade and a rerun use different folders.
  */
 import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import type { Plan } from '../../harness/define/plan.ts';
 import { withoutTags, withTags } from '../../harness/define/stored-values.ts';
 import { VERSION } from '../../harness/define/version.ts';
 import { runningBuild } from '../../harness/files/node-clone.ts';
 import { identityOf, type RunResult } from '../../harness/judge/result.ts';
 import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
-import { writeExport } from './node-export-file.ts';
+import { writeFile } from '../../harness/files/node-write-file.ts';
 import { trySaving } from './node-file-errors.ts';
-import { OUTPUT, planHash, prepareFolder } from './node-output-folder.ts';
+import { OUTPUT, planHash } from './node-output-folder.ts';
 
 /** Both fields are undefined if shrinking has found no smaller run. */
 interface SavedShrinking {
@@ -51,9 +51,7 @@ export class ShrinkingFile {
 
   write(shrinking: SavedShrinking): void {
     const saved = withTags(shrinking);
-    trySaving(this.path, () => {
-      prepareFolder(dirname(this.path));
-      writeExport(this.path, [JSON.stringify({ hash: planHash([this.inputs, saved]), saved })]);
-    });
+    const text = JSON.stringify({ hash: planHash([this.inputs, saved]), saved });
+    trySaving(this.path, () => writeFile(this.path, text));
   }
 }

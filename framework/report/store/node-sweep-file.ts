@@ -16,6 +16,8 @@ import { orFileError, trySaving } from './node-file-errors.ts';
 import { OUTPUT, prepareFolder } from './node-output-folder.ts';
 import { storedReproLines } from '../repro.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
+import { checkReads } from '../../harness/files/node-outputs.ts';
+import { isUtf16 } from '../../harness/files/node-read-text.ts';
 
 /** Number of bytes to read or write at a time. */
 const PIECE = 1 << 20;
@@ -148,7 +150,7 @@ export class StoredSweep {
   }
 
   /**
-   * Yields the results in seed order. An incomplete last line, left by a killed process, is
+   * Yields the results in seed order. An incomplete last line, left by a crash, is
    * skipped. In a merged sweep, a line such as `{"nextSeed":51}` marks a gap from `--bail`.
    * @param endsBefore returns true for the first result that a resumed sweep must repeat. If it is
    *   given, reading also ends at a gap
@@ -185,19 +187,17 @@ export class StoredSweep {
   }
 
   /**
-   * Copies the result lines that have been read to an open file, unchanged.
-   * @param toPath the name of that file, for error messages
-   * @throws FileError if reading or writing fails
+   * Yields the bytes of the result lines that have been read, unchanged.
+   * @throws FileError if reading fails
    */
-  copyResults(to: number, toPath: string): void {
+  *resultBytes(): Generator<Uint8Array> {
     const file = orFileError(this.path, () => openSync(this.path, 'r'), 'read');
-    const piece = Buffer.allocUnsafe(PIECE);
     try {
       for (let at = this.resultsStart; at < this.resultsEnd;) {
-        const most = Math.min(PIECE, this.resultsEnd - at);
-        const size = orFileError(this.path, () => readSync(file, piece, 0, most, at), 'read');
+        const piece = Buffer.allocUnsafe(Math.min(PIECE, this.resultsEnd - at));
+        const size = orFileError(this.path, () => readSync(file, piece, { position: at }), 'read');
         if (size === 0) throw new FileError(this.path, 'was truncated while it was being read');
-        orFileError(toPath, () => writeFileSync(to, piece.subarray(0, size)));
+        yield piece.subarray(0, size);
         at += size;
       }
     } finally {
@@ -222,10 +222,12 @@ const MAX_LINE_BYTES = 32 * PIECE;
 const BYTE_ORDER_MARK = Buffer.from('\uFEFF');
 
 /**
- * Yields the lines of a file of any size, skipping a byte order mark and blank lines.
+ * Yields the lines of a file of any size, skipping a byte order mark and blank lines. The file ends
+ * at its first zero byte, because a power cut leaves zeros where data had not reached the disk.
  * @throws FileError if the file cannot be read, is not UTF-8, or has a line that is too long
  */
 function* linesOf(path: string): Generator<Line> {
+  checkReads([path]);
   const file = orFileError(path, () => openSync(path, 'r'), 'read');
   try {
     let rest = Buffer.alloc(0);
@@ -235,10 +237,13 @@ function* linesOf(path: string): Generator<Line> {
       const piece = Buffer.allocUnsafe(PIECE);
       const size = orFileError(path, () => readSync(file, piece, 0, PIECE, null), 'read');
       if (size === 0) break;
-      const bytes = Buffer.concat([rest, piece.subarray(0, size)]);
+      const zero = piece.subarray(0, size).indexOf(0);
+      const bytes = Buffer.concat([rest, piece.subarray(0, zero === -1 ? size : zero)]);
       let from = 0;
       if (end === 0 && rest.length === 0) {
-        if (bytes.includes(0)) throw new FileError(path, 'is not UTF-8 text; save it as UTF-8');
+        const isBinary = zero !== -1 && !/^\s*(\{|$)/.test(bytes.toString('utf8', 0, 100));
+        if (isBinary || isUtf16(piece.subarray(0, size)))
+          throw new FileError(path, 'is not UTF-8 text; save it as UTF-8');
         if (bytes.indexOf(BYTE_ORDER_MARK) === 0) from = end = BYTE_ORDER_MARK.length;
       }
       for (let at = bytes.indexOf(NEWLINE); at >= 0; at = bytes.indexOf(NEWLINE, from)) {
@@ -249,6 +254,7 @@ function* linesOf(path: string): Generator<Line> {
         from = at + 1;
       }
       rest = bytes.subarray(from);
+      if (zero !== -1) break;
       if (rest.length > MAX_LINE_BYTES) {
         throw new FileError(
           path,

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { buffer } from 'node:stream/consumers';
-import { gunzipSync } from 'node:zlib';
+import { crc32, gunzipSync } from 'node:zlib';
 import { unpackTar } from 'modern-tar';
 import { fromBufferPromise, getFileNameLowLevel } from 'yauzl';
 import { FileError } from '../../../framework/harness/files/file-error.ts';
@@ -18,6 +18,8 @@ export interface Entry {
    */
   read(): Promise<Uint8Array>;
 }
+
+const DAMAGED = 'the archive is damaged, because a checksum is wrong; create or download it again';
 
 /** The first two bytes of a zip file and of a gzip file. */
 const ZIP = 'PK';
@@ -60,7 +62,8 @@ export async function entriesOf(
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const isLarge = code === 'ERR_BUFFER_TOO_LARGE';
-    const why = isLarge ? `it unpacks to more than ${mostBytes >> 20} MB` : message;
+    const problem = /incorrect data check|checksum/.test(message) ? DAMAGED : message;
+    const why = isLarge ? `it unpacks to more than ${mostBytes >> 20} MB` : problem;
     throw new FileError(file, `cannot be unpacked: ${why}`);
   }
 }
@@ -87,7 +90,12 @@ async function zipEntries(bytes: Buffer): Promise<Entry[]> {
       name,
       kind: isLink ? 'link' : name.endsWith('/') ? 'folder' : 'file',
       bytes: entry.uncompressedSize,
-      read: async () => await buffer(await zip.openReadStreamPromise(entry)),
+      async read() {
+        const content = await buffer(await zip.openReadStreamPromise(entry));
+        // The library does not verify the checksum.
+        if (crc32(content) !== entry.crc32) throw new Error(DAMAGED);
+        return content;
+      },
     });
   }
   return entries;
@@ -102,10 +110,14 @@ const TAR_KINDS: Readonly<Record<string, Entry['kind']>> = {
 
 async function tarEntries(bytes: Buffer): Promise<Entry[]> {
   const entries = await unpackTar(bytes, { strict: true });
-  return entries.map(({ header, data = new Uint8Array() }) => ({
-    name: header.name,
-    kind: TAR_KINDS[header.type ?? 'file'] ?? 'other',
-    bytes: header.size,
-    read: async () => await Promise.resolve(data),
-  }));
+  const files = new Map<string, Entry>();
+  return entries.map(({ header: { name, type = 'file', size, linkname = '' }, data }): Entry => {
+    // `tar` stores a file that it meets again as a hard link to the first copy.
+    const first = type === 'link' ? files.get(linkname) : undefined;
+    if (first !== undefined) return { ...first, name };
+    const read = (): Promise<Uint8Array> => Promise.resolve(data ?? new Uint8Array());
+    const entry = { name, kind: TAR_KINDS[type] ?? 'other', bytes: size, read };
+    if (type === 'file') files.set(name, entry);
+    return entry;
+  });
 }

@@ -1,12 +1,13 @@
 import { createHash } from 'node:crypto';
-import { existsSync, lstatSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { VERSION } from '../../../framework/harness/define/version.ts';
 import type { Grade, GradeRow } from '../grade-rows.ts';
 import { trySaving } from '../../../framework/report/store/node-file-errors.ts';
-import { OUTPUT, prepareFolder } from '../../../framework/report/store/node-output-folder.ts';
+import { OUTPUT } from '../../../framework/report/store/node-output-folder.ts';
 import { isBeside } from './unpack.ts';
+import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
 
 /** Returns the folder for a submission's report, unpacked code and saved runs. */
 export function keptFolder(name: string, root: string = OUTPUT): string {
@@ -59,10 +60,9 @@ export class KeptGrades {
     const folder = keptFolder(name, this.root);
     const file = join(folder, 'report.txt');
     trySaving(folder, () => {
-      prepareFolder(folder);
-      writeFileSync(file, stripVTControlCharacters(`${report.join('\n')}\n`));
+      writeFile(file, stripVTControlCharacters(`${report.join('\n')}\n`));
       const kept = { format: 1, of: this.identityOf(name), ...saved };
-      writeFileSync(join(folder, 'grade.json'), `${JSON.stringify(kept)}\n`);
+      writeFile(join(folder, 'grade.json'), `${JSON.stringify(kept)}\n`);
     });
     return file;
   }

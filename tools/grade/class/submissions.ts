@@ -55,11 +55,20 @@ async function solutionAt(
 
 /** Also recognizes an archive by its content, because upload services rename files. */
 function isArchive(file: string): boolean {
-  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return false;
+  return hasArchiveContent(file) || (ARCHIVE.test(file) && isFile(file));
+}
+
+/** Returns true if a regular file starts like a zip file or a compressed file. */
+export function hasArchiveContent(file: string): boolean {
+  if (!isFile(file)) return false;
   const [start, opened] = [Buffer.alloc(6), openSync(file, 'r')];
   readSync(opened, start);
   closeSync(opened);
-  return ARCHIVE.test(file) || hasArchiveMagic(start.toString('latin1'));
+  return hasArchiveMagic(start.toString('latin1'));
+}
+
+function isFile(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }
 
 /** Returns true if the folder is a Go module, or a package within one. */

@@ -24,7 +24,7 @@ export function isBeside(name: string): boolean {
 
 /**
  * Unpacks a submitted archive into `folder`, replacing what was unpacked there before. An archive
- * that would write outside the folder, or is too large, is rejected before anything is written.
+ * that would write outside the folder, is too large or is damaged is rejected before anything is written.
  * @throws FileError with the archive's name and the reason for the rejection
  */
 export async function unpack(archive: string, folder: string): Promise<void> {
@@ -46,17 +46,28 @@ export async function unpack(archive: string, folder: string): Promise<void> {
   if (entries.length > MOST_FILES) refuse(`the archive has more than ${MOST_FILES} files`);
   const bytes = entries.reduce((sum, entry) => sum + entry.bytes, 0);
   if (bytes > MOST_BYTES) refuse(`the archive unpacks to more than ${MOST_BYTES >> 20} MB`);
+  const files: (readonly [Entry, Uint8Array])[] = [];
+  for (const entry of entries) {
+    const content = await entry.read().catch((error: unknown) => {
+      throw unpackError(archive, entry, error);
+    });
+    files.push([entry, content]);
+  }
   rmSync(folder, { recursive: true, force: true });
   prepareFolder(folder);
-  for (const entry of entries) {
+  for (const [entry, content] of files) {
     try {
       const file = join(folder, ...partsOf(entry));
       mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, await entry.read());
+      writeFileSync(file, content);
     } catch (error) {
-      throw new FileError(archive, `cannot unpack "${entry.name}": ${(error as Error).message}`);
+      throw unpackError(archive, entry, error);
     }
   }
+}
+
+function unpackError(archive: string, { name }: Entry, error: unknown): FileError {
+  return new FileError(archive, `cannot unpack "${name}": ${(error as Error).message}`);
 }
 
 function partsOf({ name }: Entry): string[] {

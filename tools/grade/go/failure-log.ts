@@ -15,7 +15,7 @@ import type { LogLine, Outline } from '../../../framework/go/course/trace/node-o
 import type { RunTracer } from '../../../framework/go/course/trace/node-trace-run.ts';
 import { SAME_EVENT_US } from '../../../framework/go/course/trace/trace-builder.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
-import { writeExport } from '../../../framework/report/store/node-export-file.ts';
+import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
 import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import { describeThrown, Trace } from '../../../sim/index.ts';
 import { DETAIL_INDENT, DETAIL_WIDTH, wrapDetail } from './detail-lines.ts';
@@ -144,7 +144,7 @@ function writeLog(
     }
   }
   const file = path.join(folder, LOG_FILE);
-  writeExport(file, texts());
+  writeFile(file, texts());
   const width = Math.max(DETAIL_WIDTH, pageWidth() - DETAIL_INDENT);
   const shown = logColumns(excerpt.lines(LOG_LINES), { width });
   if (shown.length === 0 && limit === undefined) remarks.push(SILENT);

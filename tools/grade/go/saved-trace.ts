@@ -16,7 +16,7 @@ import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { withKinds } from './earlier-recording.ts';
 import { LOG_FILE } from './log-file.ts';
 import { RAFT_NAMES } from '../../../raft/checking/rpc-names.ts';
-import { writeExport } from '../../../framework/report/store/node-export-file.ts';
+import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
 import { trySaving } from '../../../framework/report/store/node-file-errors.ts';
 import { prepareFolder, writeTrace } from '../../../framework/report/store/node-output-folder.ts';
 import { Trace } from '../../../sim/index.ts';
@@ -158,8 +158,8 @@ export function saveTrace(
   const isSaved = trySaving(folder, () => {
     prepareFolder(folder);
     writeTrace(folder, { scenario: test.name, seed }, trace);
-    writeExport(path.join(folder, RECORDING_FILE), recordingText(recording));
-    writeExport(path.join(folder, TEST_FILE), [JSON.stringify(content)]);
+    writeFile(path.join(folder, RECORDING_FILE), recordingText(recording));
+    writeFile(path.join(folder, TEST_FILE), JSON.stringify(content));
   });
   const focus = focusOf(test.folder);
   return { result: resultOf(content, trace), trace: trace.toColumns(), focus, isSaved };

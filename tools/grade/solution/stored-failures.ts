@@ -1,14 +1,11 @@
 /** Stores one list of failures per solution, which `test` and `grade` share for `--only-failed`. */
 import { createHash } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { trySaving } from '../../../framework/report/store/node-file-errors.ts';
-import {
-  OUTPUT,
-  prepareFolder,
-  runFolder,
-} from '../../../framework/report/store/node-output-folder.ts';
+import { OUTPUT, runFolder } from '../../../framework/report/store/node-output-folder.ts';
+import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
 
 /** A test or scenario, and a seed with which it has failed. */
 export interface StoredFailure {
@@ -48,10 +45,7 @@ export function readFailures(solution: string): readonly StoredFailure[] {
 export function writeFailures(solution: string, failures: readonly StoredFailure[]): void {
   if (failures.length === 0 && readFailures(solution).length === 0) return;
   const file = fileOf(LIST, solution);
-  trySaving(file, () => {
-    prepareFolder(dirname(file));
-    writeFileSync(file, `${JSON.stringify(failures, undefined, 2)}\n`);
-  });
+  trySaving(file, () => writeFile(file, `${JSON.stringify(failures, undefined, 2)}\n`));
 }
 
 /** Reads the lists of version 0.5.0, which had one for each command and mode. */

@@ -14,6 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { packTar } from 'modern-tar';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { unloadable } from '../../../../tools/grade/grade-rows.ts';
 import { tarOf, zipOf, type Packed } from '../../../testing/archives.ts';
@@ -21,6 +22,7 @@ import { listSubmissions } from './list-submissions.ts';
 import { KeptGrades } from '../../../../tools/grade/class/kept.ts';
 import { solutionIn } from '../../../../tools/grade/class/solution.ts';
 import { unpack } from '../../../../tools/grade/class/unpack.ts';
+import { declareOutputs } from '../../../../framework/harness/files/node-outputs.ts';
 
 let folder = '';
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-class-'))));
@@ -106,6 +108,36 @@ test('an archive that says less than it holds does not fill the disk', async () 
   await expect(unpacking).rejects.toThrow('bomb.zip: cannot unpack "raft.ts"');
 });
 
+test.each<[string, (bytes: Buffer) => number]>([
+  ['zip', (bytes) => bytes.indexOf('PK\u0001\u0002') + 16],
+  ['tar.gz', (bytes) => bytes.length - 8],
+])('a %s archive with a wrong checksum is refused as damaged', async (format, checksumAt) => {
+  const archive = join(folder, `damaged.${format}`);
+  const bytes = Buffer.from(await FORMATS[format as 'zip']([{ name: 'raft.ts', text: RAFT }]));
+  bytes[checksumAt(bytes)]! ^= 1;
+  writeFileSync(archive, bytes);
+
+  await expect(unpack(archive, join(folder, 'damaged'))).rejects.toThrow('archive is damaged');
+  expect(existsSync(join(folder, 'damaged'))).toBe(false);
+});
+
+test('a hard link in a tar archive is a copy of an earlier file, and of nothing else', async () => {
+  const archive = join(folder, 'twice.tar');
+  const linkTo = async (linkname: string): Promise<void> => {
+    const links = ['raft.ts', 'copy.ts'].map((name) => ({
+      header: { name, type: 'link', size: 0, linkname } as const,
+    }));
+    const file = { header: { name: 'raft.ts', size: RAFT.length }, body: RAFT };
+    writeFileSync(archive, await packTar([file, ...links]));
+    await unpack(archive, join(folder, 'twice'));
+  };
+
+  await linkTo('raft.ts');
+  for (const name of ['raft.ts', 'copy.ts'])
+    expect(readFileSync(join(folder, 'twice', name), 'utf8')).toBe(RAFT);
+  await expect(linkTo('../other.ts')).rejects.toThrow('"raft.ts" is a link');
+});
+
 test('a name in a zip archive may be in code page 437', async () => {
   const archive = join(folder, 'dos.zip');
   writeFileSync(archive, zipOf([{ name: 'l\u0094sung.ts', encoding: 'latin1' }]));
@@ -148,7 +180,8 @@ describe('the solution in a folder', () => {
 test('a class is files, folders and archives, without what lies beside them', () => {
   const files = { 'anna.ts': '', 'ben/raft.ts': '', 'carl.zip': '', 'grades.csv': '' };
   const place = folderOf({ ...files, '.DS_Store': '', '__MACOSX/x': '', '._anna.ts': '' });
-  const names = listSubmissions([`${place}/*`], join(place, 'grades.csv'));
+  declareOutputs([{ option: '--csv', file: join(place, 'grades.csv') }]);
+  const names = listSubmissions([`${place}/*`]);
 
   expect(names).toEqual(['anna.ts', 'ben', 'carl.zip'].map((name) => join(place, name)));
 });

@@ -1,9 +1,9 @@
 /** Saves which tests have passed, so that a restarted `grade --watch` does not repeat them. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { PassedVersions } from '../../../../tools/grade/course-progress.ts';
-import { prepareFolder } from '../../../../framework/report/store/node-output-folder.ts';
 import { keptFolder } from '../../../../tools/grade/class/kept.ts';
+import { writeFile } from '../../../../framework/harness/files/node-write-file.ts';
 
 const FILE = 'progress.json';
 
@@ -19,8 +19,7 @@ export function readProgress(solution: string): PassedVersions {
 
 export function saveProgress(solution: string, passed: PassedVersions): void {
   try {
-    prepareFolder(keptFolder(solution));
-    writeFileSync(join(keptFolder(solution), FILE), JSON.stringify({ format: 1, passed }));
+    writeFile(join(keptFolder(solution), FILE), JSON.stringify({ format: 1, passed }));
   } catch {
     // The file is only a cache, so a full or read-only disk must not end the command.
   }

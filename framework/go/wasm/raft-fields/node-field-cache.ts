@@ -2,16 +2,8 @@
  * Caches on disk which struct fields of a Go Raft were inferred to hold its term, log and other
  * state. The result is stored next to the compiled program.
  */
-import { createHash, randomUUID } from 'node:crypto';
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { cloneBuild } from '../../../harness/files/node-clone.ts';
@@ -19,6 +11,7 @@ import { packageFile } from '../../../harness/files/node-package-file.ts';
 import { UserCodeError } from '../../../harness/judge/user-code-error.ts';
 import type { GoConfig } from './node-config.ts';
 import { withoutFields, type Inference } from './node-infer-fields.ts';
+import { writeFile } from '../../../harness/files/node-write-file.ts';
 
 /** How long to wait for another thread that is running the inference, in ms of real time. */
 const TIMEOUT_MS = 60_000;
@@ -68,7 +61,7 @@ export async function cachedInference(
   // The program is already in memory, so its folder may have left the cache without harm.
   mkdirSync(folder, { recursive: true });
   if (!existsSync(file) && createExclusively(started)) {
-    writeAtomically(file, await infer().catch(asEntry));
+    writeFile(file, JSON.stringify(await infer().catch(asEntry)));
     rmSync(started);
   }
   const deadline = Date.now() + TIMEOUT_MS;
@@ -119,10 +112,4 @@ function createExclusively(file: string): boolean {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
     throw error;
   }
-}
-
-function writeAtomically(file: string, entry: Entry): void {
-  const temporary = `${file}.${randomUUID()}`;
-  writeFileSync(temporary, JSON.stringify(entry));
-  renameSync(temporary, file);
 }

@@ -1,0 +1,271 @@
+/** Sends every option that writes a file through the same conditions. */
+import { spawnSync } from 'node:child_process';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import type { Command } from 'commander';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { courseTests, hasGo } from '../../framework/go/testing/node-solutions.ts';
+import { program } from '../main.ts';
+import { zipOf } from '../testing/archives.ts';
+import { MAIN, run, start, type Outcome } from '../testing/built-command.ts';
+
+/** A command line that ends in an option, and a file that the command reads, if there is one. */
+type Row = readonly [line: string, input?: string | undefined];
+
+const SWEEP = 'sweep kv --count 1 --time 200ms --faults faults.json';
+const GRADE = 'grade solution --lab 3A --count 1 --no-shrink';
+const FIGURE = 'figure paxos/calls --runs 1';
+const SAVED_SWEEP = 'sweeps/kv/chaos/sweep.jsonl';
+
+const withReporters = (line: string, input?: string): Row[] =>
+  ['junit', 'html'].map((format) => [`${line} --reporter=${format}`, input]);
+
+/** The options that name a file. The test appends `=FILE` to each line. */
+const FILES: readonly Row[] = [
+  [`${SWEEP} --csv`, 'faults.json'],
+  ...withReporters(SWEEP, 'faults.json'),
+  ['replay saved --perfetto', 'saved/plan.json'],
+  ['replay saved --shiviz', 'saved/result.json'],
+  ['view saved --no-open --out', 'saved/plan.json'],
+  ['check saved/history.jsonl --html', 'saved/history.jsonl'],
+  ['play kv --no-open --out'],
+  [`${GRADE} --csv`, 'solution/settings.json'],
+  ...withReporters(GRADE, 'solution/settings.json'),
+  [`${GRADE} --reporter=gradescope`],
+  ...withReporters('suite --lab 3A --bug R1 --bail'),
+  ...withReporters(`test ${courseTests} --run Randomness`),
+  ['bugs matrix KV1 --ranges 1 --most 1 --md'],
+  [`${FIGURE} --svg`],
+  [`${FIGURE} --csv`],
+  [`${FIGURE} --html`],
+  ['report show sweeps --csv', SAVED_SWEEP],
+  ...withReporters('report show sweeps', SAVED_SWEEP),
+  ['report merge sweeps --out merged --csv', SAVED_SWEEP],
+  ...withReporters('report merge sweeps --out merged', SAVED_SWEEP),
+];
+
+/** The options that name a folder, each with a file that it writes there. */
+const FOLDERS = [
+  ['run mapreduce --input words.txt --loss 0 --out', 'mr-out-0'],
+  ['report merge sweeps --out', 'kv/chaos/sweep.jsonl'],
+] as const;
+
+const SHRINK = 'shrink kv/chaos --bug KV3 --seed 3';
+const SAVE = `${SHRINK} --max-runs 1 --save`;
+const UPDATE = 'run regressions/moved.json --update';
+const UPGRADE = 'init --upgrade';
+
+/** The options that mention a file or writing, but name no output. */
+const OTHERS = new Set(
+  `--impl --pack --invariants --faults --input --tests --model --format --watch --log --vary
+  --crash --cut --field --trace --serve --seeds --count --json`.split(/\s+/),
+);
+
+const root = fs.mkdtempSync(join(tmpdir(), 'faultlab-outputs-'));
+const template = join(root, 'template');
+let cwd = template;
+
+const at = (name: string): string => join(cwd, name);
+const read = (name: string): string => fs.readFileSync(at(name), 'latin1');
+const faultlab = (line: string): Promise<Outcome> => run(line, { cwd });
+
+function write(name: string, content: string | Buffer): void {
+  fs.mkdirSync(dirname(at(name)), { recursive: true });
+  fs.writeFileSync(at(name), content);
+}
+
+/** Returns the contents of the user's files. */
+function userFiles(): Record<string, string> {
+  const names = fs
+    .readdirSync(cwd, { recursive: true, encoding: 'utf8' })
+    .filter((name) => !name.startsWith('.faultlab/') && fs.lstatSync(at(name)).isFile());
+  return Object.fromEntries(names.map((name) => [name, read(name)]));
+}
+
+/** Expects that a command is refused before it prints a result, and that it changes no file. */
+async function expectRefusal(line: string, message: string): Promise<void> {
+  const before = userFiles();
+  const { code, out, err } = await faultlab(line);
+  expect(err).toContain(message);
+  expect({ code, out }).toEqual({ code: 64, out: '' });
+  expect(userFiles()).toEqual(before);
+}
+
+/** Expects that a command changes no file if every write fails, as it does on a full disk. */
+function expectFailedWrite(line: string, file: string): void {
+  const before = userFiles();
+  const words = ['-c', 'ulimit -f 0; exec "$@"', 'sh', process.execPath, MAIN, ...line.split(' ')];
+  const env = { ...process.env, FAULTLAB_EVENT_LOG: '' };
+  const { status, stderr } = spawnSync('sh', words, { cwd, env, encoding: 'utf8' });
+  expect(stderr).toMatch(new RegExp(`^faultlab: .*${file}\\S*: cannot be written: EFBIG`, 'm'));
+  expect(status).toBe(64);
+  expect(userFiles()).toEqual(before);
+}
+
+beforeAll(async () => {
+  write('faults.json', '[]');
+  write('words.txt', 'a b a');
+  write('solution/settings.json', '"todo"');
+  write(
+    'solution/raft.ts',
+    `import text from './settings.json';
+    export const makeRaft = () => { throw new Error(text); };`,
+  );
+  await faultlab('run kv --time 200ms');
+  fs.cpSync(at('.faultlab/latest'), at('saved'), { recursive: true, dereference: true });
+  await faultlab('sweep kv/chaos --count 1');
+  write(SAVED_SWEEP, read('.faultlab/kv/chaos/sweep.jsonl'));
+  // With its message fault on a later message, the plan passes and a variation of it fails.
+  await faultlab(`${SHRINK} --save moved`);
+  const moved = JSON.parse(read('regressions/moved.json')) as {
+    plan: { overrides: [{ n: number }] };
+  };
+  moved.plan.overrides[0].n++;
+  write('regressions/moved.json', JSON.stringify(moved));
+  fs.rmSync(at('.faultlab'), { recursive: true });
+});
+beforeEach(() => {
+  cwd = fs.mkdtempSync(join(root, 'case-'));
+  fs.cpSync(template, cwd, { recursive: true });
+});
+afterAll(() => fs.rmSync(root, { recursive: true }));
+
+test('the tables have every option that may write a file', () => {
+  const optionsOf = (command: Command, path: string): string[] => [
+    ...command.options
+      .filter(({ flags }) => flags !== '-V, --version')
+      .filter(({ flags, description }) =>
+        /\b(file|folder|path|dir|write|save|export|replace|move)/.test(`${flags} ${description}`),
+      )
+      .filter(({ long }) => !OTHERS.has(long!))
+      .map(({ long }) => `${path}${long}`),
+    ...command.commands.flatMap((one) => optionsOf(one, `${path}${one.name()} `)),
+  ];
+  const lines = [...[...FILES, ...FOLDERS].map(([line]) => line), SAVE, UPDATE, UPGRADE];
+  const tested = lines.map((line) => line.replace(/^((?:report |bugs )?\w+ ).*(--\w+).*/, '$1$2'));
+
+  expect(new Set(tested)).toEqual(new Set(optionsOf(program(true), '')));
+});
+
+describe.each(FILES.filter(([line]) => hasGo || !line.startsWith('test ')))('%s', (line, input) => {
+  test('refuses inputs, source code, archives and paths that cannot be written', async () => {
+    write('anna.ts', 'export {};');
+    write('ben.ZIP', zipOf([]));
+    fs.symlinkSync('anna.ts', at('link'));
+    await expectRefusal(`${line}=anna.ts`, 'anna.ts looks like source code');
+    await expectRefusal(`${line}=link`, 'link looks like source code');
+    await expectRefusal(`${line}=ben.ZIP`, 'ben.ZIP looks like an archive');
+    await expectRefusal(`${line}=saved`, 'saved: is a folder');
+    await expectRefusal(`${line}=words.txt/x`, 'words.txt/x: cannot be written');
+    if (input === undefined) return;
+    fs.symlinkSync(input, at('alias'));
+    await expectRefusal(`${line}=./${input}`, `./${input} is an input of this command`);
+    await expectRefusal(`${line}=alias`, 'alias is an input of this command');
+  });
+
+  test('replaces an earlier output through a link, and keeps its permissions', async () => {
+    write('kept/report', 'earlier');
+    fs.chmodSync(at('kept/report'), 0o640);
+    fs.symlinkSync('kept/report', at('link'));
+    await faultlab(`${line}=link`);
+
+    expect(read('link').length).toBeGreaterThan(50);
+    expect(fs.readlinkSync(at('link'))).toBe('kept/report');
+    expect(fs.statSync(at('link')).mode & 0o777).toBe(0o640);
+    expect(fs.readdirSync(at('kept'))).toEqual(['report']);
+  });
+
+  test('writes to a named pipe', async () => {
+    spawnSync('mkfifo', [at('pipe')]);
+    // A descriptor that also writes keeps the pipe open between two writes of the command.
+    const writer = fs.openSync(at('pipe'), 'r+');
+    const received = text(fs.createReadStream(at('pipe')));
+    await faultlab(`${line}=pipe`);
+    fs.closeSync(writer);
+
+    expect((await received).length).toBeGreaterThan(50);
+    expect(fs.lstatSync(at('pipe')).isFIFO()).toBe(true);
+  });
+
+  // Without space, Go cannot build the tests, and a merge fails before it writes its report.
+  test.skipIf(/^(test|report merge) /.test(line))('leaves the old content on a full disk', () => {
+    write('report', 'earlier');
+    expectFailedWrite(`${line}=report`, 'report');
+  });
+});
+
+describe.each(FOLDERS)('%s', (line, file) => {
+  test('refuses a folder with an earlier result, and a path that cannot be written', async () => {
+    write(`full/${file}`, 'earlier');
+    await expectRefusal(`${line}=full`, 'choose a');
+    await expectRefusal(`${line}=words.txt`, 'words.txt: is not a folder');
+    await expectRefusal(`${line}=words.txt/x`, 'words.txt/x: cannot be written');
+  });
+
+  test('writes through a link, and keeps the permissions of the folder', async () => {
+    fs.mkdirSync(at('real'), 0o750);
+    fs.symlinkSync('real', at('link'));
+
+    expect((await faultlab(`${line}=link`)).code).toBe(0);
+    expect(fs.existsSync(at(`real/${file}`))).toBe(true);
+    expect(fs.readlinkSync(at('link'))).toBe('real');
+    expect(fs.statSync(at('real')).mode & 0o777).toBe(0o750);
+  });
+
+  test('leaves no file on a full disk', () => expectFailedWrite(`${line}=new`, 'new/'));
+});
+
+describe('a regression', () => {
+  test('is refused if it exists or cannot be written', async () => {
+    await expectRefusal(`${SAVE} moved`, 'regressions/moved.json already exists');
+    fs.rmSync(at('regressions'), { recursive: true });
+    write('regressions', '');
+    await expectRefusal(`${SAVE} new`, 'regressions/new.json: cannot be written');
+    await expectRefusal(SAVE, 'regressions: is not a folder');
+  });
+
+  test('is neither emptied nor created on a full disk', () => {
+    expectFailedWrite(UPDATE, 'moved.json');
+    expectFailedWrite(`${SAVE} new`, 'new.json');
+  });
+
+  test('is updated through a link, and keeps its permissions', async () => {
+    const before = read('regressions/moved.json');
+    fs.renameSync(at('regressions/moved.json'), at('real.json'));
+    fs.chmodSync(at('real.json'), 0o640);
+    fs.symlinkSync('../real.json', at('regressions/moved.json'));
+    await faultlab(UPDATE);
+
+    expect(read('real.json')).not.toBe(before);
+    expect(fs.statSync(at('real.json')).mode & 0o777).toBe(0o640);
+  });
+
+  test('is saved by only one of two simultaneous commands', async () => {
+    const outcomes = await Promise.all([1, 2].map(() => start(`${SAVE} new`, { cwd }).done));
+    expect(new Set(outcomes.map(({ code }) => code))).toEqual(new Set([1, 64]));
+  });
+});
+
+test("an upgrade on a full disk leaves the project's files", () => {
+  write('package.json', '{ "devDependencies": { "faultlab": "0.1.0" } }');
+  expectFailedWrite(UPGRADE, 'package.json');
+});
+
+test('a table does not replace an archive that has no extension', async () => {
+  write('upload', zipOf([{ name: 'lock.ts' }]));
+  await expectRefusal(`${GRADE} --csv upload`, 'upload is an archive');
+});
+
+test.each([
+  ['regressions/moved.json', '.faultlab/pages/moved.html'],
+  ['saved', '.faultlab/pages/saved.html'],
+])('the page of %s goes to %s', async (what, page) => {
+  const before = userFiles();
+  const { out } = await faultlab(`view ${what} --no-open`);
+
+  expect(out).toBe(`${page}\n`);
+  expect(read(page)).toMatch(/^<!doctype html>/i);
+  expect(userFiles()).toEqual(before);
+});
