@@ -114,6 +114,19 @@ export function addExplore(root: Command): void {
     .option('--jobs <n>', JOBS)
     .option('--json', 'print the result as one line of JSON')
     .addHelpText('after', EXPLORE_HELP);
+  const parseOptions = command.parseOptions.bind(command);
+  command.parseOptions = (words) => {
+    const parsed = parseOptions(words);
+    const { crash } = command.opts<{ crash?: string | true }>();
+    // In `explore --crash kv`, commander has given the scenario to the option.
+    const startsWithOption = root.args[1]?.startsWith('-') === true;
+    const isName = typeof crash === 'string' && !/^\d/.test(crash);
+    if (startsWithOption && parsed.operands.length === 0 && isName) {
+      parsed.operands.push(crash);
+      command.setOptionValue('crash', true);
+    }
+    return parsed;
+  };
   withTargetOptions(command).action(async (what, options) => {
     const { exploreCommand } = await import('../commands/explore.ts');
     const { crash } = options as { crash?: string | true };

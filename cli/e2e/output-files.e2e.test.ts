@@ -34,7 +34,7 @@ const FILES: readonly Row[] = [
   [`${GRADE} --csv`, 'solution/settings.json'],
   ...withReporters(GRADE, 'solution/settings.json'),
   [`${GRADE} --reporter=gradescope`],
-  ...withReporters('suite --lab 3A --bug R1 --bail'),
+  ...withReporters('suite --lab 3A'),
   ...withReporters(`test ${courseTests} --run Randomness`),
   ['bugs matrix KV1 --ranges 1 --most 1 --md'],
   [`${FIGURE} --svg`],
@@ -149,7 +149,9 @@ test('the tables have every option that may write a file', () => {
   expect(new Set(tested)).toEqual(new Set(optionsOf(program(true), '')));
 });
 
-describe.each(FILES.filter(([line]) => hasGo || !line.startsWith('test ')))('%s', (line, input) => {
+const RUNNABLE = FILES.filter(([line]) => hasGo || !line.startsWith('test '));
+
+describe.for(RUNNABLE)('%s', ([line, input]) => {
   test('refuses inputs, source code, archives and paths that cannot be written', async () => {
     write('anna.ts', 'export {};');
     write('ben.ZIP', zipOf([]));

@@ -28,6 +28,15 @@ test('play writes one page that starts with the named system and contains all ot
   expect(config.systems.filter(({ name }) => !html.includes(`id="${scriptId(name)}"`))).toEqual([]);
 });
 
+test('a served page can be read only with the token in its URL', async () => {
+  const { child } = start(['play', 'kv', '--serve', '--no-open'], { cwd: folder });
+  onTestFinished(() => void child.kill('SIGINT'));
+  const url = new URL(String(await once(child.stdout!, 'data')).split(' ')[0]!);
+
+  expect((await fetch(url)).status).toBe(200);
+  expect((await fetch(url.origin)).status).toBe(404);
+});
+
 test.each([
   [['rafts'], /no system "rafts"\. Similar names: raft,/],
   [['--serve', '--out', 'x.html'], /--serve cannot be combined with --out/],

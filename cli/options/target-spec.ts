@@ -34,6 +34,8 @@ export function targetSpec(scenario: string, options: TargetOptions & EachSeedOp
     scenario,
     // Only an experiment's plan is slow to draw.
     firstSeed: experiment && options.seed,
+    // `--input` takes precedence over a setting of the same name.
+    settings: set.filter((pair) => input === undefined || !pair.startsWith('input=')),
     packs: options.pack,
     ...(options.invariants && { invariants: options.invariants }),
     impl,

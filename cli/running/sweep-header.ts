@@ -21,6 +21,12 @@ export interface SweepPart {
   readonly hunt?: HuntPlan | undefined;
 }
 
+/** Returns true if a setting is a number that JSON would spell differently. */
+function setsUnusualNumber(pair: string): boolean {
+  const text = pair.slice(pair.indexOf('=') + 1);
+  return text !== '' && Number.isFinite(Number(text)) && String(Number(text)) !== text;
+}
+
 /** Builds the header of a sweep file, which decides whether sweeps can be resumed or merged. */
 export function sweepHeader(runs: Runs, { range, whole, shard, hunt }: SweepPart): SweepHeader {
   const { info, scenario, options } = runs;
@@ -36,6 +42,8 @@ export function sweepHeader(runs: Runs, { range, whole, shard, hunt }: SweepPart
     isStrict,
     options.bug,
     ...(hasAutoFaults ? ['auto'] : []),
+    // As strings, 1.10 and 1.1 are different values, although they are the same as JSON.
+    ...(options.set ?? []).filter(setsUnusualNumber),
   ]);
   const notes = runs.checkoutNotes.map((note) => `${options.impl}: ${note}`);
   return {

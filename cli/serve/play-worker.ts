@@ -24,7 +24,7 @@ import type { LocalRequest, WorkerReply } from '../../framework/report/live/prot
 import { systemEntry, type SystemEntry } from '../../framework/report/page/playground-config.ts';
 import { loaders, packs, userModules } from '../../scenarios/node-catalogue.ts';
 import { withBundler } from './bundler-process.ts';
-import { offeredPacks, playablePart, type PlayedCode } from './played-code.ts';
+import { withSettings, offeredPacks, playablePart, type PlayedCode } from './played-code.ts';
 import { withRunLimit } from './run-limit.ts';
 import { solutionExports } from '../../tools/grade/grading.ts';
 import { inspectCode } from '../../framework/harness/load/node-inspect.ts';
@@ -109,8 +109,11 @@ class CodePlayer {
     const isScenario = first.scenarios.some(({ name }) => name === wanted);
     const start = isScenario ? { scenario: wanted!, seed: '1' } : this.freePlay(first);
     // Open the first scenario now, so that the command reports code that does not fit it.
-    await this.target(start.scenario, start.bug);
-    return { systems: offered.map(systemEntry), start };
+    const { scenario } = await this.target(start.scenario, start.bug);
+    return {
+      systems: offered.map(systemEntry),
+      start: withSettings(start, scenario, this.code.set),
+    };
   }
 
   async handle({ system, request }: LocalRequest): Promise<WorkerReply> {

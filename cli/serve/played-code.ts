@@ -7,6 +7,8 @@ import { isPlayable, packForExports } from '../../framework/harness/live/playgro
 import type { TargetSpec } from '../../framework/harness/job/job.ts';
 import { packs, scenarioPrefixes } from '../../scenarios/loaded-packs.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { parseSettings } from '../../framework/harness/define/params.ts';
+import type { RunSpec } from '../../framework/harness/pack/run-spec.ts';
 
 /** The user's files that a page runs. */
 export interface PlayedCode extends Pick<
@@ -14,8 +16,16 @@ export interface PlayedCode extends Pick<
   'impl' | 'reference' | 'packs' | 'invariants' | 'scenarioName' | 'isStrict'
 > {
   readonly scenarioFile?: string | undefined;
+  /** The values of `--set`, which apply only to the first run. */
+  readonly set?: readonly string[] | undefined;
   /** True to leave the source code and its recorded values out of the page. */
   readonly hidesSource?: boolean | undefined;
+}
+
+/** Applies the values of `--set` to a run of a scenario. */
+export function withSettings(spec: RunSpec, scenario: Scenario, set?: readonly string[]): RunSpec {
+  if (set === undefined) return spec;
+  return { ...spec, params: { ...spec.params, ...parseSettings(set, scenario.params) } };
 }
 
 /** The lab that opens first if a solution covers several, because it has the most to look at. */

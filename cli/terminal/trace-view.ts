@@ -11,7 +11,7 @@ import { tracePage } from '../../framework/report/text/trace.ts';
 import { causesOn, whyLines } from '../../framework/report/text/why.ts';
 import { matches, withUnitHint, type TraceFilter } from '../../framework/report/trace/filter.ts';
 import { lastEventAt } from '../../framework/report/step/run-events.ts';
-import { parseSpan } from '../../framework/report/step/moment.ts';
+import { durationUs } from '../../framework/harness/experiment/amounts.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 
 /** The command-line options that select what to show of a trace. */
@@ -196,7 +196,7 @@ function momentUs(trace: Trace, { filter, why, events }: View): number {
 
 function milliseconds(text: string | undefined, flag: string): number | undefined {
   if (text === undefined) return undefined;
-  const span = parseSpan(text);
+  const span = durationUs(text);
   const value = span === undefined ? Number(text) : span / 1000;
   if (text.trim() !== '' && Number.isFinite(value) && value >= 0) return value;
   throw new UsageError(`${flag}: expected milliseconds of virtual time, or 1.2s, not "${text}"`);

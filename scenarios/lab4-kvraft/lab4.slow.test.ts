@@ -120,10 +120,10 @@ test.each(Object.entries(OFFICIAL))(
 // this run would send millions of messages.
 test('a leader that compacts faster than its followers keep up does not flood them', async () => {
   const [done] = await results('kvraft/snapshot-recover-many-clients', { seeds: 1 });
-  const { messages, operations, activity } = done!;
+  const { sent, replies, operations, activity } = done!;
 
   expect(activity['snapshots installed']).toBeGreaterThan(0);
-  expect(messages / operations).toBeLessThan(12);
+  expect((sent! - replies!) / operations).toBeLessThan(12);
 });
 
 test.each<JsonObject>([

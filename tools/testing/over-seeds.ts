@@ -3,7 +3,7 @@ import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { worldChoices } from '../../framework/harness/define/world-choices.ts';
 import { parseSeeds, seedsIn } from '../../framework/harness/define/seed-range.ts';
 import { belowBounds, type SweepSummary } from '../../framework/harness/sweep/summary.ts';
-import { summarise } from '../../framework/harness/sweep/tally.ts';
+import { messagesRow, summarise } from '../../framework/harness/sweep/tally.ts';
 import { counted } from '../../framework/report/text/run.ts';
 import { causedBy } from './node-assertion.ts';
 import { failureText, sweepText } from './node-failure-text.ts';
@@ -77,7 +77,8 @@ async function sweep(
   const hasOwnSettings = isDrawn && options.params === undefined && options.faults === undefined;
   const bounds = atLeast === undefined && hasOwnSettings ? scenario.atLeast : {};
   const summary = summarise(scenario.name, results, scenario.probes, false, bounds);
-  const tooLow = [...summary.tooLow, ...belowBounds(summary.activity, atLeast ?? {})];
+  const activity = [...summary.activity, messagesRow(results)];
+  const tooLow = [...summary.tooLow, ...belowBounds(activity, atLeast ?? {})];
   if (summary.verdict === 'pass' && tooLow.length === 0) return summary;
   throw new SeedsFailed(sweepText({ ...summary, verdict: 'vacuous', tooLow }));
 }

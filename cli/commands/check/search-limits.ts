@@ -1,8 +1,7 @@
 import type { LevelLimits } from '../../../porcupine-ts/index.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { ProgressLine } from '../../terminal/progress.ts';
-
-const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+import { decimal, durationMs } from '../../../framework/harness/experiment/amounts.ts';
 
 /** Applies `--max-steps` and `--timeout` to each phase of a check, and shows its progress. */
 export class SearchLimits {
@@ -56,8 +55,8 @@ function parseSteps(text: string): number {
 }
 
 function parseTimeout(text: string): number {
-  const [, number, unit = 's'] = /^(\d*\.?\d+)\s*(ms|s|m|h)?$/.exec(text) ?? [];
-  const ms = Number(number) * UNIT_MS[unit]!;
+  // A number without a unit means seconds.
+  const ms = durationMs(text) ?? 1000 * decimal(text);
   if (ms > 0) return ms;
   throw new UsageError(`--timeout: expected a positive duration such as 30s or 5m, not "${text}"`);
 }

@@ -1,4 +1,4 @@
-import { parseSpan } from '../../../framework/report/step/moment.ts';
+import { durationUs } from '../../../framework/harness/experiment/amounts.ts';
 import type { SubjectOptions } from '../../options/subject.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 
@@ -53,7 +53,7 @@ export function parseStopRequest(options: DebugOptions): StopRequest {
   if (stopAt === undefined || FAILURE.includes(stopAt)) {
     return { server, needsFailure: stopAt !== undefined };
   }
-  const timeUs = stopAt === '0' ? 0 : parseSpan(stopAt);
+  const timeUs = stopAt === '0' ? 0 : durationUs(stopAt);
   if (timeUs !== undefined) return { timeUs, server, needsFailure: false };
   throw new UsageError(`--stop-at: expected a time such as 4.2s, or "failure", not "${stopAt}"`);
 }

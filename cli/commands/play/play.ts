@@ -15,9 +15,10 @@ import { onInterrupt } from '../../terminal/interrupt.ts';
 import { print } from '../../terminal/output.ts';
 import { openInBrowser } from '../../serve/open-in-browser.ts';
 import { servePage } from '../../serve/serve-page.ts';
-import { packNamed } from '../../serve/played-code.ts';
+import { packNamed, withSettings } from '../../serve/played-code.ts';
 import { serveCode } from '../../serve/serve-code.ts';
 import { projectFor } from './project.ts';
+import { Registry } from '../../../framework/harness/pack/registry.ts';
 
 export interface PlayCommandOptions extends Pick<
   TargetOptions,
@@ -48,24 +49,21 @@ export async function playCommand(
   const options = { ...given, impl: given.impl ?? project?.impl };
   const { impl, reference, pack, out, serve = false, open = true } = options;
   if (options.seed === '') throw new UsageError('--seed is empty; give a number or a string');
-  const { params = {} } = targetSpec('', options).overrides;
-  const withOptions = (spec: RunSpec): RunSpec => ({
-    ...spec,
-    seed: options.seed ?? spec.seed,
-    ...(options.set && { params: { ...spec.params, ...params } }),
-  });
+  // Reject invalid options before any code is loaded.
+  targetSpec('', options);
+  const withSeed = (spec: RunSpec): RunSpec => ({ ...spec, seed: options.seed ?? spec.seed });
   const scenarioFile = what !== undefined && isPath(what) ? what : undefined;
   if ((impl ?? pack ?? scenarioFile) === undefined)
-    return await playBuiltIn(what ?? 'raft', withOptions, { ...options, serve, open });
+    return await playBuiltIn(what ?? 'raft', withSeed, { ...options, serve, open });
   if (out !== undefined) {
     throw new UsageError('--out cannot be used with your own code, because a file cannot run it');
   }
   return await serveCode(
     {
       title: TITLE,
-      code: { impl, reference, packs: pack, scenarioFile },
+      code: { impl, reference, packs: pack, scenarioFile, set: options.set },
       wanted: scenarioFile === undefined ? what : undefined,
-      opening: ({ start }) => ({ start: withOptions(start) }),
+      opening: ({ start }) => ({ start: withSeed(start) }),
     },
     onInterrupt(),
     open,
@@ -74,7 +72,7 @@ export async function playCommand(
 
 async function playBuiltIn(
   what: string,
-  withOptions: (spec: RunSpec) => RunSpec,
+  withSeed: (spec: RunSpec) => RunSpec,
   options: PlayCommandOptions,
 ): Promise<number> {
   const pack = packNamed(packs, what);
@@ -83,8 +81,9 @@ async function playBuiltIn(
     throw new UsageError('--serve cannot be combined with --out, because it writes no file');
   }
   const isScenario = pack.scenarios.some(({ name }) => name === what);
-  const start = withOptions(isScenario ? { scenario: what, seed: '1' } : playgroundSpec(pack));
-  const html = playgroundPage(TITLE, pack.name, start);
+  const start = withSeed(isScenario ? { scenario: what, seed: '1' } : playgroundSpec(pack));
+  const scenario = new Registry([pack]).scenario(start.scenario);
+  const html = playgroundPage(TITLE, pack.name, withSettings(start, scenario, options.set));
   if (serve) return await servePage(() => html, onInterrupt(), open);
   writeFile(out, html);
   print(out);

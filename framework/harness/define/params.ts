@@ -141,12 +141,22 @@ export const viewField: z.ZodDefault<z.ZodBoolean> = turningOff(
     .describe("check the servers' internal state; false runs only black-box checks"),
 );
 
-/** Converts settings of the form `key=value`, as `--set` takes them, to parameters. */
-export function parseSettings(settings: readonly string[]): JsonObject {
+/**
+ * Converts settings of the form `key=value`, as `--set` takes them, to parameters. A value is read
+ * as JSON, unless it is not JSON or its parameter accepts it only as a string.
+ * @param schema the scenario's parameters, if they are known
+ */
+export function parseSettings(settings: readonly string[], schema?: ParamsSchema): JsonObject {
   return Object.fromEntries(
     settings.map((pair) => {
       const at = pair.indexOf('=');
-      return [pair.slice(0, at), parseValue(pair.slice(at + 1))];
+      const [name, text] = [pair.slice(0, at), pair.slice(at + 1)];
+      const value = parseValue(text);
+      const field = schema && Object.hasOwn(schema.shape, name) ? schema.shape[name] : undefined;
+      const accepts = (one: Json): boolean =>
+        field !== undefined && z.safeParse(field, one).success;
+      const isText = typeof value !== 'string' && !accepts(value) && accepts(text);
+      return [name, isText ? text : value];
     }),
   );
 }

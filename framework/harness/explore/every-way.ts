@@ -87,7 +87,7 @@ function extendVariant(variant: Variant, report: JobReport, scope: Scope): Varia
     // Skip the message if its link has already been cut.
     if (atMs === undefined || variant.faults.some((fault) => fault.id === id)) continue;
     const usualUs = typeof message.fate === 'string' ? 0 : message.fate.delayUs;
-    const late = { ...message, fate: { delayUs: usualUs + lateMs * 1000 } };
+    const late = { ...message, fate: { delayUs: usualUs + Math.round(lateMs * 1000) } };
     variants.push({ ...variant, overrides: [...variant.overrides, late], next: i + 1 });
     const [from, to] = message.link.split('>') as [string, string];
     if (isClient(from) || isClient(to)) {

@@ -30,7 +30,6 @@ const REQUIRED: readonly (readonly [keyof ResultLine, string])[] = [
   ['simMs', 'number'],
   ['wallMs', 'number'],
   ['operations', 'number'],
-  ['messages', 'number'],
   ['latency', 'object'],
   ['activity', 'object'],
   ['probes', 'object'],
@@ -157,20 +156,22 @@ function problemOf(value: Partial<ResultLine> | null): string | undefined {
     const given = value?.[field];
     if (typeof given !== type || given === null) return `${field}: expected a ${type}`;
   }
+  const { sent, replies, messages } = value as ResultLine;
   const { latency, activity, probes, situations = {}, awaited, idleFaults } = value as ResultLine;
   return (
-    noNumberIn('activity', activity) ??
-    noNumberIn('probes', probes) ??
-    noNumberIn('situations', situations) ??
+    noNumberIn('', messages === undefined ? { sent, replies } : { messages }) ??
+    noNumberIn('activity.', activity) ??
+    noNumberIn('probes.', probes) ??
+    noNumberIn('situations.', situations) ??
     latencyProblem(latency) ??
     namesProblem('awaited', awaited, 'probes') ??
     namesProblem('idleFaults', idleFaults, 'faults')
   );
 }
 
-function noNumberIn(field: string, counts: Readonly<Record<string, unknown>>): string | undefined {
+function noNumberIn(prefix: string, counts: Readonly<Record<string, unknown>>): string | undefined {
   for (const name in counts) {
-    if (typeof counts[name] !== 'number') return `${field}.${name}: expected a number`;
+    if (typeof counts[name] !== 'number') return `${prefix}${name}: expected a number`;
   }
   return undefined;
 }

@@ -143,7 +143,7 @@ test('an override that stands for a fault ends with healing', async () => {
 });
 
 test('the plan of each run repeats that run without the search', async () => {
-  const outcome = ({ result }: Run): unknown => [result.simMs, result.messages, result.activity];
+  const outcome = ({ result }: Run): unknown => [result.simMs, result.sent, result.activity];
   let disturbed = 0;
   for (const seed of '123') {
     for await (const one of searchRuns(makePlan(scenario, seed), { run })) {

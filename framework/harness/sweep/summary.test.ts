@@ -32,6 +32,19 @@ function resultOf(change: Partial<RunResult> = {}): RunResult {
 const failure = (signature: string, events: number, seed = '1'): RunResult =>
   resultOf({ verdict: 'violation', signature, events, seed });
 
+test.each<[string, Partial<RunResult>]>([
+  ['a new result', { messages: undefined, sent: 35, replies: 15 }],
+  ['a stored result', { messages: 20, sent: 35 }],
+])('a summary of %s counts replies, but atLeast does not', (_what, counts) => {
+  const results = Array.from({ length: 30 }, () => resultOf(counts));
+  const summaryFor = (messages: number): ReturnType<typeof summarise> =>
+    summarise('adhoc', results, [], false, { messages });
+
+  expect(summaryFor(20)).toMatchObject({ sent: 35, tooLow: [] });
+  expect(summaryFor(20).activity.map(({ name }) => name)).not.toContain('messages');
+  expect(summaryFor(21).tooLow).toEqual([expect.stringContaining('had 20 "messages"')]);
+});
+
 describe('exit codes', () => {
   test.each([
     [[0, 0], 0],

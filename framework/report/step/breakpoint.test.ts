@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Trace, type TraceRecord } from '../../../sim/index.ts';
 import { parseBreakpoint } from './breakpoint.ts';
-import { parseSpan } from './moment.ts';
+import { durationUs } from '../../harness/experiment/amounts.ts';
 import { RunEvents } from './run-events.ts';
 
 const records: readonly (Partial<TraceRecord> & Pick<TraceRecord, 'kind'>)[] = [
@@ -52,5 +52,5 @@ test.each([
   ['-1s', undefined],
   ['1 s', undefined],
 ])('%s is %s µs', (text, us) => {
-  expect(parseSpan(text)).toBe(us);
+  expect(durationUs(text)).toBe(us);
 });

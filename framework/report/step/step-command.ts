@@ -1,5 +1,5 @@
 import type { Change } from './fork.ts';
-import { parseSpan } from './moment.ts';
+import { durationUs } from '../../harness/experiment/amounts.ts';
 import { StepError } from './breakpoint.ts';
 import type { Stepper } from './stepper.ts';
 
@@ -155,7 +155,7 @@ export function helpLines(): string[] {
 
 function fork(stepper: Stepper, words: readonly string[]): Promise<string[]> {
   const [what = '', ...rest] = words;
-  const span = what === 'delay' ? parseSpan(rest[0] ?? '') : undefined;
+  const span = what === 'delay' ? durationUs(rest[0] ?? '') : undefined;
   if (what === 'delay' && (span === undefined || span === 0)) {
     throw new StepError('expected a time: fork delay 50ms');
   }

@@ -56,7 +56,7 @@ describe('stepping', () => {
     expect(event?.timeUs).toBeLessThanOrEqual(650);
     const [next] = run.trace.of((event?.event ?? 0) + 1);
     expect(next?.timeUs).toBeGreaterThan(650);
-    expect(await tell('goto 1h').catch(String)).toContain('expected an event');
+    expect(await tell('goto 1d').catch(String)).toContain('expected an event');
   });
 
   test('stepping forwards and back returns to the same event', async () => {

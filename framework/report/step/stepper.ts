@@ -15,7 +15,7 @@ import { wordsOf } from '../../explain/trace/words.ts';
 import { requireKnown, parseBreakpoint, type Breakpoint, StepError } from './breakpoint.ts';
 import { forkedPlan, messagesOf, type Change } from './fork.ts';
 import { inspectLines } from './inspect.ts';
-import { parseSpan } from './moment.ts';
+import { durationUs } from '../../harness/experiment/amounts.ts';
 import { lastEventAt, RunEvents } from './run-events.ts';
 
 /** A run to step through. */
@@ -236,7 +236,7 @@ export class Stepper {
       if (run.result.event === undefined) throw new StepError('this run has no failing event');
       return run.result.event;
     }
-    const us = parseSpan(where);
+    const us = durationUs(where);
     if (us !== undefined) return lastEventAt(run.trace, us);
     if (!/^\d+$/.test(where)) {
       throw new StepError(

@@ -66,6 +66,27 @@ test('complete results are read back wherever the file was truncated', () => {
   expect([...StoredSweep.open(file).results()]).toEqual(RESULTS);
 });
 
+test('the results end at the zeros that a power cut has left, and are continued there', () => {
+  const file = path.join(root, 'sweep.jsonl');
+  const results = [1, 2, 3].map((seed) => resultOf(seed, {}));
+  const writer = SweepWriter.create(file, HEADER);
+  for (const result of results) writer.add(result);
+  writer.close();
+  const bytes = readFileSync(file);
+  const torn = bytes.indexOf('"seed":"2"');
+
+  // A later block may have reached the disk, although an earlier one has not.
+  for (const end of [torn + 20, bytes.length]) {
+    writeFileSync(file, Buffer.from(bytes).fill(0, torn, end));
+    const cut = StoredSweep.open(file);
+    expect([...cut.results()]).toEqual(results.slice(0, 1));
+    const next = SweepWriter.goOn(cut);
+    for (const result of results.slice(1)) next.add(result);
+    next.close();
+    expect(readFileSync(file)).toEqual(bytes);
+  }
+});
+
 test.each<[string, (text: string) => string]>([
   ['a byte order mark', (text) => `\uFEFF${text}`],
   ['line ends of Windows', (text) => text.replaceAll('\n', '\r\n')],
@@ -97,7 +118,7 @@ test.each<[string, Buffer, string]>([
 
 test('a file that is truncated in its first line counts as not started', () => {
   const file = path.join(root, 'sweep.jsonl');
-  for (const text of ['', JSON.stringify(HEADER)]) {
+  for (const text of ['', '\0'.repeat(4096), JSON.stringify(HEADER)]) {
     writeFileSync(file, text);
     expect(StoredSweep.openIfStarted(file)).toBeUndefined();
     expect(() => StoredSweep.open(file)).toThrow('cut off in its first line');

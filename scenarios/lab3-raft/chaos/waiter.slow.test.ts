@@ -33,7 +33,7 @@ test.each([true, false])(
 
     expect(operationsOf(polling)).toHaveLength(20);
     expect(operationsOf(waiting)).toEqual(operationsOf(polling));
-    expect(waiting.result.messages).toBe(polling.result.messages);
+    expect(waiting.result.sent).toBe(polling.result.sent);
     expect(waiting.result.events).toBeLessThan(0.7 * polling.result.events);
   },
 );
