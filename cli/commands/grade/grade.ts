@@ -235,8 +235,8 @@ function checkGradescope(options: GradeOptions, names: readonly string[]): boole
 
 /** @param text prints the grade, unless the options select another way to print it */
 function reporterFor({ options, reporter }: Round, text: Reporter, isScored: boolean): Reporter {
-  // At the start of a grade, the solution has been loaded, so its files are known.
-  const guard: Reporter = { onGradeStart: () => checkReads() };
+  // Once a grade is planned, the solution has been loaded, so its files are known.
+  const guard: Reporter = { onPlan: () => checkReads() };
   return together(guard, printsText(options) ? text : {}, reporter, asTests(reporter, isScored), {
     onUnfinished: printInterruption,
   });
