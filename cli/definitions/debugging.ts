@@ -15,6 +15,9 @@ const LAST_RUN = `${RUN} (default: the run that the last report showed)`;
 
 const SEED = 'seed, if the run is given as a scenario (default: 1)';
 
+const PERFETTO = 'export the trace for Perfetto instead of printing it';
+const SHIVIZ = 'export the trace for ShiViz, with vector clocks';
+
 const EXPORT_HELP = `
 To view a file written by --perfetto, open it in ui.perfetto.dev or chrome://tracing.
 
@@ -81,12 +84,8 @@ export function addReplay(root: Command): void {
     .option('--server <name>', 'with --debug: stop in this node, such as s1')
     .option('--listen <port>', 'with --debug: the port for the debugger (default: 9229)')
     .option('--metrics', 'print message, latency and event metrics instead of the trace')
-    .addOption(
-      new OutputOption('--perfetto <file>', 'export the trace for Perfetto instead of printing it'),
-    )
-    .addOption(
-      new OutputOption('--shiviz <file>', 'export the trace for ShiViz, with vector clocks'),
-    )
+    .addOption(new OutputOption('--perfetto <file>', PERFETTO))
+    .addOption(new OutputOption('--shiviz <file>', SHIVIZ))
     .option('--json', 'print one line of JSON per event')
     .addHelpText('after', EXPORT_HELP);
   withTargetOptions(command).action(async (named, options) => {

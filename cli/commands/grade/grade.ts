@@ -134,7 +134,7 @@ async function gradeOnce(
 ): Promise<number> {
   const { options, interrupted } = round;
   const { seeds, count = seeds === undefined ? DEFAULT_COUNT : undefined } = options;
-  const { pack, reference, tests, csv, json = false, verbose = false } = options;
+  const { pack, reference, tests, json = false, verbose = false } = options;
   const patterns = [...files, ...(options.impl ?? [])];
   const labs = parseLabs(packs, options.lab ?? ownPacks().map(({ name }) => name));
   const layers = layersOf(packs, labs);

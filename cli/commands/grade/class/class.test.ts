@@ -108,12 +108,12 @@ test('an archive that says less than it holds does not fill the disk', async () 
   await expect(unpacking).rejects.toThrow('bomb.zip: cannot unpack "raft.ts"');
 });
 
-test.each<[string, (bytes: Buffer) => number]>([
+test.each<[keyof typeof FORMATS, (bytes: Buffer) => number]>([
   ['zip', (bytes) => bytes.indexOf('PK\u0001\u0002') + 16],
   ['tar.gz', (bytes) => bytes.length - 8],
 ])('a %s archive with a wrong checksum is refused as damaged', async (format, checksumAt) => {
   const archive = join(folder, `damaged.${format}`);
-  const bytes = Buffer.from(await FORMATS[format as 'zip']([{ name: 'raft.ts', text: RAFT }]));
+  const bytes = Buffer.from(await FORMATS[format]([{ name: 'raft.ts', text: RAFT }]));
   bytes[checksumAt(bytes)]! ^= 1;
   writeFileSync(archive, bytes);
 
