@@ -339,7 +339,9 @@ describe('check', () => {
   ])('a history in which nothing returned is vacuous: %s', async (input) => {
     expect(await faultlab(['check', '-'], input)).toMatchObject({
       code: 2,
-      out: 'vacuous  the history has no operation with a known outcome\n',
+      out: expect.stringMatching(
+        /^vacuous {2}1 operation \(1 pending\).*\n {2}no completed operation/,
+      ),
     });
   });
 

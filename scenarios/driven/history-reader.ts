@@ -1,4 +1,4 @@
-/** Reads the growing history of a test. Each read processes only what has changed since the last. */
+/** Reads the growing history of a test. Each read processes only what has changed. */
 import type { Operation } from '../../porcupine-ts/index.ts';
 import { toOperation } from '../../porcupine-ts/history/recorded.ts';
 import type { HistoryLine } from '../../framework/harness/define/history.ts';

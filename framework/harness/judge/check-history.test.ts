@@ -175,7 +175,8 @@ describe('a write whose line reports a failure', () => {
 
 test.each(['5e-05', '5.0E-5', '5.0000000000000004e-05'])('a table may have the time %s', (time) => {
   const table = (call: string): string =>
-    `client,call,return,op,key,value,output\n1,0,${time},put,x,a,\n2,${call},1,get,x,,\n2,2,3,get,x,,a\n`;
+    'client,call,return,op,key,value,output\n' +
+    `1,0,${time},put,x,a,\n2,${call},1,get,x,,\n2,2,3,get,x,,a\n`;
   expect(checkText(table('0.00004')).verdict).toBe('pass');
   expect(checkText(table('0.00006')).verdict).toBe('violation');
 });

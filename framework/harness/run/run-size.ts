@@ -13,8 +13,9 @@ export function checkRunSize({ name, isBuiltIn, experiment }: Scenario, params: 
   const factors = ['clients', each].filter((one) => typeof params[one] === 'number');
   const size = factors.reduce((product, one) => product * Number(params[one]), 1);
   if (isBuiltIn !== true || size <= MAX_OPERATIONS) return;
+  const settings = factors.map((one) => `${one}=${Number(params[one])}`);
   throw new ParamsError(
-    `${name} would not fit in memory with ${factors.map((one) => `${one}=${Number(params[one])}`).join(' and ')}. ` +
+    `${name} would not fit in memory with ${settings.join(' and ')}. ` +
       `A run has at most ${MAX_OPERATIONS} operations, so lower ${factors.join(' or ')}`,
   );
 }
