@@ -1,6 +1,6 @@
 /** The expected digests of seed 1 of some scenarios. `npm run refresh` updates them. */
 export const knownDigests: Readonly<Record<string, string>> = {
-  'mapreduce/chaos-shared': 'a5a38012fd13a947',
+  'mapreduce/chaos-shared': 'ce7a79ee8b9c00fa',
   'kv/chaos': '25e5b8be981f6590',
   'lock/chaos': 'e097b6f4521ae8e4',
   'raft/chaos-3': '1a3511b48ec29cfc',
