@@ -18,6 +18,7 @@ import {
   testProperty,
   testRegressions,
 } from './index.ts';
+import { asWholeTest } from '../test-support/test-ending.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'faultlab-slips-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -55,8 +56,11 @@ interface Slip {
   readonly code?: Edit;
   /** Changes the options of the library's functions. Such a slip does not apply to commands. */
   readonly options?: object;
-  /** A vacuous slip fails a test of many seeds, and is a warning for a single plan. */
-  readonly outcome: 'fails' | 'vacuous' | 'warns';
+  /**
+   * A vacuous slip fails a test of many seeds, and is a warning for a single plan. An unmet one
+   * fails every test except that of a regression, which asks only whether its failure has gone.
+   */
+  readonly outcome: 'fails' | 'vacuous' | 'unmet' | 'warns';
   readonly message: string;
 }
 
@@ -75,6 +79,7 @@ const vacuous = (message: string, scenario: Edit): Slip => ({
   outcome: 'vacuous',
   message,
 });
+const unmet = (message: string, scenario: Edit): Slip => ({ scenario, outcome: 'unmet', message });
 const instead = (options: object): Partial<Slip> => ({
   options: { implementation: undefined, ...options },
 });
@@ -115,21 +120,25 @@ const SLIPS: Readonly<Record<string, Slip>> = {
   'an invariant that watches nothing': warns('no node passed total', {
     scenario: ["['count']", "['total']"],
   }),
-  'an invariant that reads a misspelled field': warns('the field "cuont", which was read', {
-    scenario: ["get('count')", "get('cuont')"],
+  'an invariant that reads a misspelled field': unmet('"coun"', ["get('count')", "get('coun')"]),
+  'an invariant that watches a misspelled field': unmet('coun', ["['count']", "['coun']"]),
+  'an invariant that reads an absent field': warns('the field "panic", which was read', {
+    scenario: ["get('count')", "get('panic')"],
   }),
-  'a condition that is not awaited': warns('"settles", because run() returned', {
-    scenario: ['t.clientsDone();', "$& t.eventually('settles', 100, () => 'not yet');"],
-  }),
+  'a condition that is not awaited': unmet('"settles"', [
+    't.clientsDone();',
+    "$& t.eventually('settles', 100, () => 'not yet');",
+  ]),
   'an assertion in an async callback': warns('the reply to t.call of get', {
     scenario: [
       't.clientsDone();',
       `$& ['server'].forEach(async (id) => t.expect('two', (await t.call(id, 'get', 0)) === 2));`,
     ],
   }),
-  'healing before the clients run': warns('t.heal() ended them at 0 ms', {
-    scenario: ['await t.clientsDone', 't.heal(); $&'],
-  }),
+  'healing before the clients run': unmet('t.heal() ended them at 0 ms', [
+    'await t.clientsDone',
+    't.heal(); $&',
+  ]),
   'no check': warns('no t.expect, check or invariant ran', {
     scenario: [/invariants.*|t\.expect.*/g, ''],
   }),
@@ -154,7 +163,7 @@ const SLIPS: Readonly<Record<string, Slip>> = {
   'an inconclusive check': fails('found a unknown', { scenario: checks('unknown') }),
   'a misspelled option': fails('did you mean "layers"', instead({ layer: {} })),
   "the command's option": fails('did you mean "implementation"', instead({ impl: 'code.js' })),
-  'an unknown option': warns('ignores "solution"', { options: { solution: {} } }),
+  'an unknown option': fails('unknown option "solution"', { options: { solution: {} } }),
   'a layer as an option': fails('belongs in "layers"', instead({ makeReader })),
   'an implementation as the options': fails('as { implementation }', instead({ evaluate() {} })),
   'a path as the implementation': fails(
@@ -168,7 +177,7 @@ const SLIPS: Readonly<Record<string, Slip>> = {
   'an undefined layer': fails('got undefined', instead({ layers: { makeReader: undefined } })),
   'only unknown layers': fails('found server', instead({ layers: { server() {} } })),
   'one unknown layer': warns('ignores server', instead({ layers: { makeReader, server() {} } })),
-  'layers and an implementation': warns('ignores "layers"', {
+  'layers and an implementation': fails('pass only one of', {
     options: { layers: { makeReader } },
   }),
 };
@@ -210,7 +219,7 @@ function library(
       const implementation = await loadImplementation(join(folder, 'code.js'));
       // If the command cannot load the scenario, no process is started to explain a failure.
       const code = { scenarioFile: 'unknown.js' };
-      await call(loaded, { implementation, code, ...slip.options }, folder);
+      await asWholeTest(() => call(loaded, { implementation, code, ...slip.options }, folder));
       return { hasPassed: true, text: warn.mock.calls.join(' ') };
     } catch (error) {
       return { hasPassed: false, text: (error as Error).message };
@@ -277,7 +286,8 @@ describe.each(Object.entries({ ...LIBRARY, ...COMMANDS }))('%s', (name, entry) =
     const { hasPassed, text } = await entry(slip);
 
     expect(text.replaceAll(/\s+/g, ' ')).toContain(message);
-    expect(hasPassed).toBe(outcome === 'vacuous' ? !MANY_RUNS.includes(name) : outcome === 'warns');
+    const passes = { vacuous: !MANY_RUNS.includes(name), unmet: name === 'testRegressions' };
+    expect(hasPassed).toBe({ ...passes, fails: false, warns: true }[outcome]);
   });
 });
 
@@ -298,12 +308,13 @@ describe('a test without faults', () => {
 
   test.each<[string, object, boolean, string]>([
     ['overSeeds', {}, true, 'no fault was injected'],
-    ['overSeeds', { faults: late }, true, 'these faults had no effect: late'],
+    ['overSeeds', { faults: late }, false, '"late" had no effect'],
     ['overSeeds', { seeds: [] }, false, 'vacuous'],
-    ['overSeeds', { autoFaults: true }, true, 'ignores "autoFaults"'],
-    ['runScenario', { faults: late }, true, 'these faults had no effect: late'],
+    ['overSeeds', { autoFaults: true }, false, '"autoFaults" does not apply'],
+    ['overSeeds', { quiet: true }, true, 'ignores "quiet"'],
+    ['runScenario', { faults: late }, false, '"late" had no effect'],
     ['testProperty', { runs: 1 }, true, 'no fault had an effect'],
-    ['testProperty', { faults: late }, true, 'no fault had an effect'],
+    ['testProperty', { faults: late }, false, '"late" had no effect'],
     ['testProperty', { runs: 0 }, false, 'runs: expected a number of at least 1'],
     ['testRegressions', { nearby: Number.NaN }, false, 'nearby: expected a number'],
   ])('%s with %j', async (name, options, hasPassed, message) => {

@@ -4,12 +4,16 @@
  */
 import { z } from 'zod';
 import { canonicalJson } from '../../../sim/network/canonical-json.ts';
-import type { Json, JsonObject, OldPlan, Plan } from './plan.ts';
+import { isConcrete } from '../../../sim/faults/target.ts';
+import type { ExperimentIdentity, Json, JsonObject, OldPlan, Plan } from './plan.ts';
 import type { Scenario } from './scenario.ts';
 import { VERSION } from './version.ts';
 
 /** The last release that has changed the run of a stored plan. Raise it with each such change. */
 export const SAME_RUNS_SINCE = '0.18.0';
+
+/** Before this release, a crash of known nodes without a time started at 0 s under any load. */
+const LATE_CRASHES_SINCE = '0.21.0';
 
 /** Parameters that were added in a release, and the values that give the run without them. */
 const FORMER_DEFAULTS: readonly (readonly [until: string, scenarios: RegExp, JsonObject])[] = [
@@ -77,33 +81,66 @@ export interface LinkOrigin {
   readonly faultlab?: string | undefined;
 }
 
+type LinkedSpec = LinkOrigin & { readonly experiment?: ExperimentIdentity | undefined };
+
 /**
  * Records in a link's spec that it is old, so that it still says so when it is shared again.
  * @param sharedBy the version that has written the link
  */
-export function withOrigin<S extends LinkOrigin>(spec: S, sharedBy: string): S {
+export function withOrigin<S extends LinkedSpec>(spec: S, sharedBy: string): S {
   // Before specs had a version, two flags marked those that had been shared again.
   const { hasFormerDefaults, fastSaves, ...others } = spec as S & JsonObject;
   const flagged = hasFormerDefaults === true ? '0.4.0' : fastSaves === false ? '0.11.0' : undefined;
   const faultlab = spec.faultlab ?? flagged ?? sharedBy;
-  return { ...others, ...(isBefore(faultlab, SAME_RUNS_SINCE) && { faultlab }) } as S;
+  const isOld =
+    isBefore(faultlab, SAME_RUNS_SINCE) || oldCrashesOf({ ...spec, faultlab }).some(isUntimed);
+  return { ...others, ...(isOld && { faultlab }) } as S;
 }
 
 /**
  * Draws the plan of a link, which omits the parameters that had their default when it was shared.
- * @param draw draws today's plan with the given parameters
+ * @param draw draws today's plan with the given parameters and experiment
  */
 export function drawLinkedPlan(
   scenario: StoredScenario,
-  { faultlab = VERSION }: LinkOrigin,
+  spec: LinkedSpec,
   params: JsonObject,
-  draw: (params: JsonObject) => Plan,
+  draw: (params: JsonObject, experiment: ExperimentIdentity | undefined) => Plan,
 ): Plan {
+  const { faultlab = VERSION } = spec;
   // A scenario's own `formerDefaults` have no version, but that field is as old as 0.5.0.
   const own = isBefore(faultlab, '0.5.0') && scenario.formerDefaults;
   const given = { ...own, ...formerDefaults(scenario, faultlab), ...params };
-  const plan = draw(withoutRetired(scenario, given));
+  const drawWith = (experiment: LinkedSpec['experiment']): Plan =>
+    draw(withoutRetired(scenario, given), experiment);
+  const plan = drawWith(withCrashTimes(spec, drawWith));
   return { ...plan, faultlab, params: { ...given, ...plan.params } };
+}
+
+/** Returns a link's experiment, in which each crash that used to start at 0 s says so. */
+function withCrashTimes(
+  spec: LinkedSpec,
+  draw: (experiment: ExperimentIdentity) => Plan,
+): ExperimentIdentity | undefined {
+  const { experiment } = spec;
+  const crashes = oldCrashesOf(spec);
+  if (experiment === undefined || !crashes.some(isUntimed)) return experiment;
+  const crashing = (crash: string[]): ExperimentIdentity => ({
+    ...experiment,
+    settings: { ...experiment.settings, crash },
+  });
+  // A role that is chosen during the run has always started later.
+  const hasKnownNodes = (text: string): boolean =>
+    draw(crashing([text])).faults.some((one) => one.kind === 'crash' && isConcrete(one.node));
+  return crashing(crashes.map((one) => (isUntimed(one) && hasKnownNodes(one) ? `${one}@0s` : one)));
+}
+
+function oldCrashesOf({ faultlab = VERSION, experiment }: LinkedSpec): readonly string[] {
+  return isBefore(faultlab, LATE_CRASHES_SINCE) ? (experiment?.settings['crash'] ?? []) : [];
+}
+
+function isUntimed(crash: string): boolean {
+  return crash !== 'random' && !crash.includes('@');
 }
 
 /** Returns a number that orders releases. Text that is not a version counts as the newest. */

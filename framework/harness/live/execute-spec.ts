@@ -182,9 +182,9 @@ function planOf(code: LoadedCode, spec: RunSpec): Plan {
   const { plan, seed, world = {} } = spec;
   if (plan !== undefined) return plan;
   try {
-    const asked = spec.experiment && overridesOf(spec.experiment);
-    return drawLinkedPlan(code.scenario, spec, { ...asked?.params, ...spec.params }, (params) =>
-      code.draw(seed, { ...asked, ...world, params }),
+    const given = { ...spec.experiment?.params, ...spec.params };
+    return drawLinkedPlan(code.scenario, spec, given, (params, experiment) =>
+      code.draw(seed, { ...(experiment && overridesOf(experiment)), ...world, params }),
     );
   } catch (error) {
     throw new RunSpecError(error instanceof Error ? error.message : String(error));

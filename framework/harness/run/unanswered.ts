@@ -3,43 +3,46 @@ import type { World } from '../../../sim/index.ts';
 import type { Owner } from '../../../sim/kernel/event.ts';
 import { NO_ANSWER } from '../define/history.ts';
 
+/** The RPCs of one incarnation of a node, which are numbered from 1. */
 interface Requests {
-  sent: number;
-  answered: number;
+  lastSent: number;
+  lastAnswered: number;
 }
 
-/** Counts the RPCs that each node makes during its operations. */
+/** Follows the RPCs of the nodes that record operations. */
 export class Unanswered {
   private readonly world: World;
-  private readonly open = new WeakMap<Owner, Set<Requests>>();
+  private readonly byCaller = new WeakMap<Owner, Requests>();
 
   constructor(world: World) {
     this.world = world;
     const { rpc } = world;
     const { onCall } = rpc;
     rpc.onCall = (call, args) => {
-      const seen = onCall?.(call, args);
-      const operations = [...(this.open.get(call.caller) ?? [])];
-      if (operations.length === 0) return seen;
-      for (const one of operations) one.sent++;
+      const onReply = onCall?.(call, args);
+      const requests = this.byCaller.get(call.caller);
+      if (requests === undefined) return onReply;
+      const number = ++requests.lastSent;
       return (reply) => {
         // A handler that returns nothing replies with undefined too.
-        if (!call.hasFailed) for (const one of operations) one.answered++;
-        seen?.(reply);
+        if (!call.hasFailed) requests.lastAnswered = Math.max(requests.lastAnswered, number);
+        onReply?.(reply);
       };
     };
   }
 
-  /** Starts an operation of the running node, and returns the function that gives its output. */
+  /**
+   * Starts an operation of the running node, and returns the function that converts its result.
+   * Undefined becomes `NO_ANSWER` if the node has made RPCs since, and none of them was answered.
+   */
   start(): (result: unknown) => unknown {
     const { current } = this.world.kernel;
     if (current === undefined) return (result) => result;
-    const requests = { sent: 0, answered: 0 };
-    const open = this.open.get(current) ?? new Set();
-    this.open.set(current, open.add(requests));
+    const requests = this.byCaller.get(current) ?? { lastSent: 0, lastAnswered: 0 };
+    this.byCaller.set(current, requests);
+    const earlier = requests.lastSent;
     return (result) => {
-      open.delete(requests);
-      const isUnanswered = requests.sent > 0 && requests.answered === 0;
+      const isUnanswered = requests.lastSent > earlier && requests.lastAnswered <= earlier;
       return result === undefined && isUnanswered ? NO_ANSWER : result;
     };
   }

@@ -47,6 +47,24 @@ test('a link names a parameter that no longer exists', async () => {
   );
 });
 
+test.each([
+  ['0.20.0', [0, 1000]],
+  ['0.21.0', [1000, 1000]],
+])('in a link of %s, crashes without a time start at %j ms', async (faultlab, startsMs) => {
+  const settings = { servers: ['3'], time: ['3s'], rate: ['5'], crash: ['s0', 'leader'] };
+  const experiment = { name: 'raft', settings, params: {}, world: {} };
+  const link = linkOf({
+    faultlab,
+    wish: { scenario: 'raft/chaos-5', seed: '1', experiment },
+    digest,
+  });
+  const sharedAgain = await encodeRun((await decodeRun(link)).wish, digest);
+  const spec = parseRunSpec((await decodeRun(sharedAgain)).wish);
+  const { plan } = (await executeSpec(registry, spec, 'verdict', platform)).report;
+
+  expect(plan?.faults.map(({ atMs }) => atMs)).toEqual(startsMs);
+});
+
 test('a link of 0.4.0 still matches the lesson or challenge that it came from', async () => {
   expect(isSameSpec((await decodeRun(oldLink)).wish, wish)).toBe(true);
 });
