@@ -100,7 +100,17 @@ test('suite runs every selected lab, in the order of the course', async () => {
   expect([...new Set(out.match(/(?<="part":")\w+/g))]).toEqual(['3A', '3B', '3D']);
 });
 
-test('a second --impl replaces the first, with a note', async () => {
-  const { code, err } = await run('run raft/quiet --impl broken.ts --impl failing.ts', { cwd });
-  expect([code, err]).toEqual([1, expect.stringContaining('replaces --impl broken.ts')]);
+test.each([
+  ['--impl', 'broken.ts', 'failing.ts'],
+  ['--bug', 'R4', 'R2'],
+  ['--faults', 'first.json', 'none'],
+])('a second %s is refused', async (option, first, second) => {
+  const { code, err } = await run(`run raft/quiet ${option} ${first} ${option} ${second}`, { cwd });
+  expect([code, err]).toEqual([64, expect.stringContaining(`${option} ${first} cannot`)]);
+});
+
+test('the same file may be named twice, and the last seed wins', async () => {
+  const words = '--impl failing.ts --impl failing.ts --seed 1 --seed 2 --json';
+  const { code, out } = await run(`run raft/quiet ${words}`, { cwd });
+  expect([code, out]).toEqual([1, expect.stringMatching(/"seed": ?"2"/)]);
 });
