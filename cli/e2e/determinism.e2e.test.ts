@@ -158,3 +158,21 @@ test('verify compares a save that nothing reads, and that is too long for the tr
     out: expect.stringMatching(/different content to their disks\n/),
   });
 });
+
+test.each([
+  ['empties the store', 'this.rows = new Map();', 64, /view\(\) changes the run/],
+  ['only reorders the keys', 'this.rows = new Map([...entries].reverse());', 0, /^$/],
+])('a view() that %s', async (_, effect, code, error) => {
+  const example = readFileSync(new URL('../../examples/kvraft-async.ts', import.meta.url), 'utf8');
+  const view = `const entries = this.rows; ${effect} return { entries };`;
+  writeFileSync(
+    path.join(folder, 'kv.ts'),
+    example.replace('return { entries: this.rows };', view),
+  );
+  const command = 'run kvraft --impl kv.ts --rate 10 --time 2s --loss 0 --trace full';
+
+  expect(await run(command, { cwd: folder })).toMatchObject({
+    code,
+    err: expect.stringMatching(error),
+  });
+});
