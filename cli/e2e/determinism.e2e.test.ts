@@ -160,19 +160,18 @@ test('verify compares a save that nothing reads, and that is too long for the tr
 });
 
 test.each([
-  ['empties the store', 'this.rows = new Map();', 64, /view\(\) changes the run/],
-  ['only reorders the keys', 'this.rows = new Map([...entries].reverse());', 0, /^$/],
-])('a view() that %s', async (_, effect, code, error) => {
+  ['empties the store', 'new Map()', 1, 64, /view\(\) changes the run, which fails only/],
+  ['empties a store with a bug', 'new Map()', 2, 1, /view\(\) changes the run, so/],
+  ['only reorders the keys', 'new Map([...entries].reverse())', 1, 0, /^pass/],
+])('a view() that %s', async (_, rows, step, code, text) => {
   const example = readFileSync(new URL('../../examples/kvraft-async.ts', import.meta.url), 'utf8');
-  const view = `const entries = this.rows; ${effect} return { entries };`;
-  writeFileSync(
-    path.join(folder, 'kv.ts'),
-    example.replace('return { entries: this.rows };', view),
-  );
-  const command = 'run kvraft --impl kv.ts --rate 10 --time 2s --loss 0 --trace full';
+  const view = `const entries = this.rows; this.rows = ${rows}; return { entries };`;
+  const source = example
+    .replace('return { entries: this.rows };', view)
+    .replace('version: version + 1', `version: version + ${step}`);
+  writeFileSync(path.join(folder, 'kv.ts'), source);
+  const command = 'run kvraft --impl kv.ts --rate 10 --time 2s --loss 0 --trace full --no-shrink';
+  const outcome = await run(command, { cwd: folder });
 
-  expect(await run(command, { cwd: folder })).toMatchObject({
-    code,
-    err: expect.stringMatching(error),
-  });
+  expect([outcome.code, outcome.out + outcome.err]).toEqual([code, expect.stringMatching(text)]);
 });

@@ -1,25 +1,33 @@
 /** Detects a `view()` that changes its node. Only a traced run calls it after each step. */
-import { Trace } from '../../../sim/index.ts';
+import { isAsExpected, type RunResult } from '../judge/result.ts';
 import { UserCodeError } from '../judge/user-code-error.ts';
-import { hideViews } from '../record/layer-call.ts';
-import type { Run, RunOptions } from '../run/run-plan.ts';
+
+const REMEDY = 'Make view() only read the state';
 
 /**
- * Repeats a failed run whose trace has read a view, so that a failure is not reported if it exists
- * only because of that.
- * @param repeat runs the same plan with only these observers
- * @throws UserCodeError if reading the views has changed the run
+ * Repeats a failed run whose trace has read a view.
+ * @param untraced repeats the run without a trace
+ * @param withoutViews repeats the run with a trace that reads no view
+ * @returns `traced`, unless the views have changed the run and it fails without them too
+ * @throws UserCodeError if the run fails only because the views were read
  */
-export async function rejectViewEffect(
-  { result }: Run,
-  repeat: (observers: Pick<RunOptions, 'trace' | 'attach'>) => Promise<Run>,
-): Promise<void> {
-  const { digest, verdict } = (await repeat({})).result;
-  if (digest === result.digest) return;
+export async function undoViewEffect<R extends { readonly result: RunResult }>(
+  traced: R,
+  untraced: () => Promise<{ readonly result: RunResult }>,
+  withoutViews: () => Promise<R>,
+): Promise<R> {
+  const { digest } = (await untraced()).result;
+  if (digest === traced.result.digest) return traced;
+  const report = await withoutViews();
+  const { result } = report;
   // The run may also differ for another reason, such as state that survives a run.
-  if ((await repeat({ trace: new Trace(), attach: hideViews })).result.digest !== digest) return;
-  throw new UserCodeError(
-    `view() changes the run: with a trace, which calls view(), the verdict is ${result.verdict}. ` +
-      `Without those calls, it is ${verdict}, with another digest. Make view() only read the state`,
-  );
+  if (result.digest !== digest) return traced;
+  if (isAsExpected(result)) {
+    throw new UserCodeError(
+      `view() changes the run, which fails only with a trace, because that calls view(). ${REMEDY}`,
+    );
+  }
+  const warning = `view() changes the run, so this trace was made without it. ${REMEDY}`;
+  const warnings = [...(result.warnings ?? []), warning];
+  return { ...report, hasViewEffect: true, result: { ...result, warnings } };
 }
