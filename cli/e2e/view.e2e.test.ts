@@ -65,7 +65,7 @@ test('--serve serves one page to this machine only, until Ctrl-C', async () => {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const [told] = (await once(child.stdout, 'data')) as [Buffer];
-  const url = /^http:\/\/127\.0\.0\.1:\d+\//.exec(told.toString())?.[0] ?? '';
+  const url = /^http:\/\/127\.0\.0\.1:\d+\/\w{32}\//.exec(told.toString())?.[0] ?? '';
   const { port } = new URL(url);
   const page = '200 text/html; charset=utf-8 no-store <title>pass kv/chaos seed 1</title>';
   expect(await answerOf(url)).toBe(page);

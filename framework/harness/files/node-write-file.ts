@@ -14,7 +14,7 @@ export type Content = string | Iterable<string | Uint8Array>;
 const PIECE = 1 << 16;
 
 /**
- * Writes a file atomically, and creates its missing folders. An existing file keeps its permissions.
+ * Writes a file atomically, and creates missing folders. An existing file keeps its permissions.
  * A link, a device or a name such as `/dev/stdout` is written through, and is never replaced.
  * @param isNew true to fail if the file exists, even if another process has only just created it
  * @throws FileError if the file cannot be written

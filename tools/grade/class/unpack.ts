@@ -24,7 +24,7 @@ export function isBeside(name: string): boolean {
 
 /**
  * Unpacks a submitted archive into `folder`, replacing what was unpacked there before. An archive
- * that would write outside the folder, is too large or is damaged is rejected before anything is written.
+ * that is damaged, is too large or would write outside the folder is rejected before any write.
  * @throws FileError with the archive's name and the reason for the rejection
  */
 export async function unpack(archive: string, folder: string): Promise<void> {
