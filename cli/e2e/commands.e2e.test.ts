@@ -214,7 +214,7 @@ describe('run', () => {
       simMs: expect.any(Number),
       wallMs: expect.any(Number),
       operations: expect.any(Number),
-      messages: expect.any(Number),
+      sent: expect.any(Number),
       calls: expect.any(Number),
       bytes: expect.any(Number),
       repro: expect.stringMatching(/^npx faultlab run kv\/unreliable-net --seed 3 /),

@@ -29,8 +29,8 @@ test('the page is written to the folder of its run and has a strict content poli
 test('a run that cannot be shown or written is reported', async () => {
   const none = await view();
   expect([none.code, none.err]).toEqual([64, expect.stringContaining('.faultlab/latest')]);
-  const nowhere = await view('kv/chaos', '--out', 'no/such/folder/page.html');
-  expect([nowhere.code, nowhere.err]).toEqual([64, expect.stringContaining('no/such/folder')]);
+  const nowhere = await view('kv/chaos', '--out', '/dev/null/page.html');
+  expect([nowhere.code, nowhere.err]).toEqual([64, expect.stringContaining('/dev/null')]);
 });
 
 /** Returns the status, headers and body of an HTTP response. */

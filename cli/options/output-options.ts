@@ -9,7 +9,7 @@ import {
 } from '../../framework/harness/files/node-outputs.ts';
 import { checkWritable } from '../../framework/harness/files/node-write-file.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
-import { onInputs } from '../../framework/nodejs/load/inputs.ts';
+import { onInputs } from '../../framework/harness/user-code/node-inputs.ts';
 import { parseReporters } from './reporters.ts';
 
 /** An option whose value is a file that the command writes. */
