@@ -1,6 +1,11 @@
 import { z } from 'zod';
 import type { ReplicatedKvLayers } from '../../kvsrv/index.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import type { ClientPlan } from '../../framework/harness/define/plan.ts';
+import {
+  defineScenario,
+  type DrawStream,
+  type Scenario,
+} from '../../framework/harness/define/scenario.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { viewField, hasCourseRules, rulesField } from '../../framework/harness/define/params.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
@@ -33,6 +38,8 @@ export interface ScriptedTest {
   readonly maxRaftState: number;
   /** Minimum values of activity counters, such as crashes. See {@link Scenario.atLeast}. */
   readonly atLeast?: Scenario['atLeast'];
+  /** Draws the script's own choices, which a stored plan then keeps. Default: none. */
+  draw?(stream: DrawStream): readonly ClientPlan[];
   script(run: ScriptRun): Promise<void>;
 }
 
@@ -49,9 +56,10 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
     layers: replicatedKvLayers,
     checks: [kvIsLinearizable],
     atLeast,
-    plan: (_stream, params) => ({
+    plan: (stream, params) => ({
       profile: isUnreliable ? 'lab-unreliable' : 'lab-reliable',
       endsAtStall: true,
+      clients: row.draw?.(stream) ?? [],
       ...(row.measuresSpeed === true ? speedTestNetwork(params) : {}),
     }),
     setup: (t) => addKvServers(t, { ...row, view: t.params.view && !hasCourseRules(t.params) }),

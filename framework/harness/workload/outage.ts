@@ -15,7 +15,8 @@ const CLIENTS = ['getter', 'putter'];
 /**
  * Tests that clerks never give up. A get and a put start while no server is reachable, and must
  * wait through a long outage.
- * @param near nodes that stay on the clients' side of the partition. Default: none
+ * @param near servers that stay on the clients' side of the partition. One of them may answer the
+ *   get under a lease, so only the check of the history judges that result. Default: none
  */
 export async function outlastOutage(
   t: Pick<
@@ -32,6 +33,7 @@ export async function outlastOutage(
   const backMs = world.now() + OUTAGE_MS;
   const waits = async (id: string, work: Promise<unknown>): Promise<void> => {
     await work;
+    if (id === 'getter' && near.length > 0) return;
     t.expect('a clerk retries until it gets a reply', world.now() >= backMs, () => {
       const earlyMs = backMs - world.now();
       return {

@@ -2,6 +2,7 @@ import { bugsOfFiles } from '../../../framework/harness/pack/bug-file.ts';
 import type { Bug } from '../../../framework/harness/pack/define-pack.ts';
 import { clerks } from './clerks.ts';
 import { edits } from './edits.ts';
+import { leases } from './leases.ts';
 import { machines } from './machines.ts';
 import { replies } from './replies.ts';
 
@@ -11,4 +12,5 @@ export const bugs: readonly Bug[] = bugsOfFiles('scenarios/lab4-kvraft/bugs', {
   machines,
   clerks,
   edits,
+  leases,
 });

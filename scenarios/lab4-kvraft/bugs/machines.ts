@@ -5,14 +5,13 @@ import {
   replicatedKvServer,
   replicatedServerPorts,
   throughTheLog,
-  type GetReply,
   type KvRequest,
   type MakeReplicatedKvServer,
 } from '../../../kvsrv/index.ts';
 import { synchronous } from '../../../raft/factory.ts';
-import type { Rsm, StateMachine } from '../../../raft/index.ts';
+import type { StateMachine } from '../../../raft/index.ts';
 import type { Env } from '../../../sim/index.ts';
-import { withRsmPort, withRsmRule, withServerPort } from './parts.ts';
+import { readLocally, withRsmPort, withRsmRule, withServerPort } from './parts.ts';
 
 /** Time after its last write at which a key expires, in ms. */
 const LIFETIME_MS = 500;
@@ -54,13 +53,6 @@ function cached(): StateMachine {
       return answer;
     },
   };
-}
-
-/** Reads a key from this server's own state, which may be stale. */
-function readLocally(rsm: Rsm, key: string): GetReply {
-  let answer: unknown;
-  rsm.readAt!(0, key, (found) => (answer = found));
-  return answer as GetReply;
 }
 
 /** Known bugs in the state machine, in its snapshots, and in replies that bypass the log. */

@@ -4,12 +4,20 @@ import {
   replicatedKvClerk,
   replicatedKvServer,
   replicatedServerPorts,
+  type GetReply,
   type ReplicatedClerkPorts,
   type ReplicatedClerkRules,
   type ReplicatedKvLayers,
   type ReplicatedServerPorts,
 } from '../../../kvsrv/index.ts';
-import { rsmOf, rsmPorts, rsmRules, type RsmPorts, type RsmRules } from '../../../raft/index.ts';
+import {
+  rsmOf,
+  rsmPorts,
+  rsmRules,
+  type Rsm,
+  type RsmPorts,
+  type RsmRules,
+} from '../../../raft/index.ts';
 import type { Bug } from '../../../framework/harness/pack/define-pack.ts';
 
 /**
@@ -58,3 +66,10 @@ export const withClerkPort = (port: Partial<ReplicatedClerkPorts>): BuggyCode =>
     }),
   },
 });
+
+/** Reads a key from this server's own state, which may be stale. */
+export function readLocally(rsm: Rsm, key: string): GetReply {
+  let answer: unknown;
+  rsm.readAt!(0, key, (found) => (answer = found));
+  return answer as GetReply;
+}

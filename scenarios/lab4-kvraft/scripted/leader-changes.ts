@@ -4,7 +4,9 @@
  * Random faults rarely produce that timing, so each round of this scenario sets it up deliberately.
  * The linearizability check verifies the results.
  */
-import type { Scenario } from '../../../framework/harness/define/scenario.ts';
+import { DEPOSITIONS, type ClientPlan } from '../../../framework/harness/define/plan.ts';
+import type { DrawStream, Scenario } from '../../../framework/harness/define/scenario.ts';
+import { MAX_COVERED_DRIFT_PPM } from '../../../framework/harness/experiment/fault-effects.ts';
 import { FaultSwitch } from '../../../framework/harness/workload/fault-switch.ts';
 import type { Random } from '../../../sim/index.ts';
 import { scriptedScenario, type ScriptRun } from '../kv-scripted.ts';
@@ -26,6 +28,10 @@ const CAMPAIGN_MS = 1500;
 const SEND_MS = 120;
 /** Time allowed for the old leader to reply to a read at the end of a round, in ms. */
 const REPLY_MS = 150;
+/** The rounds that search for the end of a follower's promise. Each halves the range. */
+const SEARCH_ROUNDS = 7;
+/** A candidate that has not won this long after its requests arrived was refused, in ms. */
+const VOTE_MS = 20;
 
 /**
  * The ways in which the scenario replaces the leader. Each exposes a different unsafe way to serve
@@ -38,6 +44,18 @@ const REPLY_MS = 150;
  */
 const HANDOVERS = ['isolate', 'restart', 'hold', 'pause', 'ambush'] as const;
 type Handover = (typeof HANDOVERS)[number];
+
+/**
+ * An attack on a lease. `restart` makes the voter forget its promise, and `search` looks for the
+ * end of that promise within `maxMs` of the leader's last message.
+ */
+type Attack = { readonly op: 'restart' } | { readonly op: 'search'; readonly maxMs: number };
+
+function drawAttacks(stream: DrawStream): ClientPlan[] {
+  const maxMs = stream('leases').between(CAMPAIGN_MS / 2, CAMPAIGN_MS);
+  const intents: Attack[] = [{ op: 'restart' }, { op: 'search', maxMs }];
+  return [{ id: DEPOSITIONS, settings: {}, intents }];
+}
 
 /** The three servers of a round: the old leader and its two followers. */
 interface Roles {
@@ -77,19 +95,81 @@ class LeaderChanger {
       if (!this.run.t.skips(`handover by ${handover}`)) await this.change(handover);
   }
 
-  private async change(handover: Handover): Promise<void> {
-    const { faults, random, reader, early, late } = this;
-    const { t } = this.run;
+  /** Runs the plan's attacks on a lease, which relies on the followers' promise not to vote. */
+  async attackLeases(): Promise<void> {
+    const attacks = (this.run.t.clients[0]?.intents ?? []) as readonly Attack[];
+    // Without a promise, `ambush` has already found any lease.
+    if (attacks.length === 0 || (await this.race(0))) return;
+    for (const attack of attacks) {
+      if (attack.op === 'restart') await this.race(0, { restartsVoter: true });
+      else await this.searchForVote(attack.maxMs);
+    }
+  }
+
+  /** Closes in on the earliest moment of a vote, at which a wrong lease may still be valid. */
+  private async searchForVote(maxMs: number): Promise<void> {
+    let [refusedMs, grantedMs] = [0, maxMs];
+    for (let round = 0; round < SEARCH_ROUNDS; round++) {
+      const waitMs = Math.round((refusedMs + grantedMs) / 2);
+      if (await this.race(waitMs)) grantedMs = waitMs;
+      else refusedMs = waitMs;
+    }
+  }
+
+  /**
+   * Like `ambush`, but the leader's clock is slow, the followers' clocks are fast, and the voter
+   * gets the vote requests `waitMs` after the leader's last message. Returns true if it votes.
+   */
+  private async race(waitMs: number, { restartsVoter = false } = {}): Promise<boolean> {
+    const { faults } = this;
+    const { t, replicas } = this.run;
+    const roles = await this.prepare();
+    if (roles === undefined) return false;
+    const { old, challenger, voter } = roles;
+    faults.begin({ kind: 'clock', node: old, driftPpm: -MAX_COVERED_DRIFT_PPM });
+    faults.begin({ kind: 'clock', node: [challenger, voter], driftPpm: MAX_COVERED_DRIFT_PPM });
+    let sentMs = t.now();
+    const untap = t.world.network.tap(({ from, to }) => {
+      if (from === old && to === voter) sentMs = t.now();
+    }, false);
+    const deliver = await this.campaign(roles);
+    untap();
+    faults.begin({ kind: 'cut', between: [old, voter] });
+    if (restartsVoter) faults.begin({ kind: 'crash', node: voter })();
+    await t.sleep(Math.max(1, sentMs + waitMs - t.now()));
+    deliver();
+    const rivals = [challenger, voter].map((id) => replicas.ids.indexOf(id));
+    let hasWon = false;
+    for (let ms = 0; ms < VOTE_MS && !hasWon; ms += 2)
+      hasWon = await t.sleep(2).then(async () => (await replicas.leader(rivals)) !== undefined);
+    this.block([this.writer.id], [old]);
+    await this.finish([this.put()]);
+    const read = this.late.get(KEY);
+    await t.inTime(REPLY_MS, read);
+    faults.liftAll();
+    await this.finish([read]);
+    return hasWon;
+  }
+
+  /** Starts a round, in which `early` and `late` can reach only the present leader. */
+  private async prepare(): Promise<Roles | undefined> {
+    const { early, late } = this;
     // Start with a put and two gets, so that the clerks find the current leader. If the service
     // uses leases for reads, the gets also let the leader acquire one.
     await this.finish([this.put().then(() => Promise.all([early.get(KEY), late.get(KEY)]))]);
     const roles = await this.drawRoles();
+    if (roles !== undefined) this.block([early.id, late.id], [roles.challenger, roles.voter]);
+    return roles;
+  }
+
+  private async change(handover: Handover): Promise<void> {
+    const { faults, random, reader, late } = this;
+    const { t } = this.run;
+    const roles = await this.prepare();
     if (roles === undefined) return;
-    const { old, challenger, voter } = roles;
-    this.block([early.id, late.id], [challenger, voter]);
 
     const release = await this.unseat(handover, roles);
-    this.block([this.writer.id, reader.id], [old]);
+    this.block([this.writer.id, reader.id], [roles.old]);
     if (handover === 'isolate' || handover === 'restart') await this.finish([reader.get(KEY)]);
     await this.finish([this.put()]);
     t.count('leader changes');
@@ -125,7 +205,7 @@ class LeaderChanger {
     const followers = [roles.challenger, roles.voter];
     let release: (() => void) | undefined;
     if (handover === 'ambush') {
-      await this.ambush(roles);
+      (await this.campaign(roles))();
     } else if (handover === 'hold') {
       release = faults.begin({ kind: 'clog', from: followers, to: old });
       this.pending.push(this.early.get(KEY));
@@ -146,16 +226,16 @@ class LeaderChanger {
 
   /**
    * Cuts one follower (the challenger) off from the leader until it starts an election. Its vote
-   * requests to the other follower are delayed, and then delivered all at once.
+   * requests to the other follower are held. Returns a function that delivers them all at once.
    */
-  private async ambush({ old, challenger, voter }: Roles): Promise<void> {
+  private async campaign({ old, challenger, voter }: Roles): Promise<() => void> {
     const { faults } = this;
     const { t } = this.run;
     await t.sleep(SEND_MS);
     faults.begin({ kind: 'cut', between: [challenger, old] });
     const deliver = faults.begin({ kind: 'clog', from: challenger, to: voter });
     await t.sleep(CAMPAIGN_MS + this.random.below(SEND_MS));
-    deliver();
+    return deliver;
   }
 
   /**
@@ -177,9 +257,14 @@ class LeaderChanger {
 
 export const kvLeaderChanges: Scenario = scriptedScenario({
   name: 'kvraft/leader-changes',
-  description: 'clients read from the old and the new leader during five kinds of leader change',
+  description: 'clients read from the old and the new leader during leader changes and clock drift',
   servers: 3,
   maxRaftState: -1,
   atLeast: { 'leader changes': 3 },
-  script: (run) => new LeaderChanger(run).changeInEveryWay(),
+  draw: drawAttacks,
+  async script(run) {
+    const changer = new LeaderChanger(run);
+    await changer.changeInEveryWay();
+    await changer.attackLeases();
+  },
 });

@@ -1,3 +1,4 @@
+import { leasedKvServer, leaseRules } from '../../lab4-kvraft/bugs/leases.ts';
 import type { Change } from '../../source-changes.ts';
 import type { Design } from './design.ts';
 
@@ -254,6 +255,13 @@ export const serviceDesigns: readonly Design[] = [
     edits: { [KVRAFT]: KV_READ_INDEX },
     parts: ['4B', '4C'],
     tests: ['kvraft/leader-changes', 'kvraft/old-leader'],
+  },
+  {
+    name: 'a service with a lease',
+    edits: {},
+    layers: { makeReplicatedKvServer: leasedKvServer(leaseRules) },
+    parts: ['4B', '4C'],
+    tests: ['kvraft/leader-changes', 'kvraft/long-outage', 'kvraft/old-leader'],
   },
   {
     name: 'a service that refuses requests without the log',
