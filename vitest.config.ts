@@ -64,6 +64,7 @@ const scaled = [
   ...named('.prop.test.ts'),
   'tools/bench/explain/harmless.e2e.test.ts',
   'tools/bench/fairness/progress-law.slow.test.ts',
+  'tools/bench/property-bodies.slow.test.ts',
   'cli/e2e/demo.e2e.test.ts',
   'examples/gallery/gallery.test.ts',
   'scenarios/{recovery,regressions/regressions,worse-faults}.slow.test.ts',

@@ -20,7 +20,8 @@ export async function enforceDeadlines(
   { callTimeoutMs, limitsEachCall, timeoutMs }: Deadlines,
 ): Promise<void> {
   const { t } = session;
-  const calmMs = lastChangeMs(t.plan.faults);
+  const calmMs = (faults = t.plan.faults): number =>
+    Math.max(lastChangeMs(faults), session.pacedUntilMs);
   const limited = (): Call[] => {
     const pending = [...session.pending];
     // The calls that outlive the test's body have lost a race, and need not return.
@@ -30,11 +31,11 @@ export async function enforceDeadlines(
   };
   // A fault that has not started yet does not excuse a call from an explicit limit.
   const excusedMs = (): number =>
-    limitsEachCall ? lastChangeMs(t.plan.faults.filter(({ atMs }) => atMs <= t.now())) : calmMs;
+    limitsEachCall ? calmMs(t.plan.faults.filter(({ atMs }) => atMs <= t.now())) : calmMs();
   const limitMs = (sinceMs: number): number => Math.max(sinceMs, excusedMs()) + callTimeoutMs;
   const stuckMs = (): number =>
     limitMs(limitsEachCall ? (limited()[0]?.atMs ?? t.now()) : session.progressMs);
-  const leftMs = (): number => Math.ceil(Math.min(stuckMs(), calmMs + timeoutMs) - t.now());
+  const leftMs = (): number => Math.ceil(Math.min(stuckMs(), calmMs() + timeoutMs) - t.now());
   while (leftMs() > 0) await t.sleep(leftMs());
   if (session.hasEnded) return;
   const overdue = limited().filter(({ atMs }) => limitsEachCall && limitMs(atMs) <= t.now());

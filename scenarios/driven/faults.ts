@@ -8,8 +8,9 @@ import {
 import { groupsOf, otherSide, type Topology } from '../../framework/harness/experiment/topology.ts';
 import { faultAction } from '../../framework/harness/files/fault-file.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
-import { isConcrete, nodesOf } from '../../sim/faults/target.ts';
+import { isConcrete, nodesOf, targetsOf } from '../../sim/faults/target.ts';
 import { PlanError, type FaultAction, type NodeTarget } from '../../sim/index.ts';
+import { isClient } from '../clusters.ts';
 import { checkArgument, type Session } from './session.ts';
 
 /**
@@ -22,8 +23,6 @@ export type Nodes = string | readonly string[];
 export class TestFaults {
   private readonly session: Session;
   private readonly splitsAll: boolean;
-  /** The clients that the test has added after the start. */
-  private readonly lateClients: string[] = [];
   /** The ID of the fault that keeps each crashed server down. */
   private readonly crashes = new Map<string, string>();
   /** The IDs that {@link inject} has returned. */
@@ -40,12 +39,15 @@ export class TestFaults {
 
   private get topology(): Topology {
     const { topology } = this.session.t;
-    return { ...topology, clients: [...new Set([...topology.clients, ...this.lateClients])] };
+    return {
+      ...topology,
+      clients: [...new Set([...topology.clients, ...this.session.lateClients])],
+    };
   }
 
   /** Makes a new client a target, and extends the current partition to it if necessary. */
   addClient(id: string): void {
-    this.lateClients.push(id);
+    this.session.lateClients.push(id);
     const { split, session } = this;
     if (split?.groups().flat().includes(id) !== true) return;
     this.startSplit(split.groups);
@@ -133,6 +135,26 @@ export class TestFaults {
     return action.id;
   }
 
+  /** @throws UsageError if a fault has a name that is no node, role or possible client */
+  checkNames(method: string, fault: InjectedFault): void {
+    const addsClients = 'clients' in this.session.t.plan.params;
+    const names = nameListsOf(fault).flat();
+    const fixed = names.filter((name) => !(addsClients && isClient(name)));
+    const problem = unknownTargetProblem(fixed, this.topology);
+    if (problem !== undefined) throw new UsageError(`${method}: ${problem}`);
+  }
+
+  /** Returns false if a fault names a role without a holder, or a client that is not there yet. */
+  hasHolders(fault: InjectedFault): boolean {
+    const { topology, session } = this;
+    return nameListsOf(fault).every((names) => {
+      if (unknownTargetProblem(names, topology) !== undefined) return false;
+      const { missed } = resolveTargets(names, topology, session.t.selectors.roleState());
+      for (const name of missed) if (!session.roles.has(name)) session.roles.set(name, false);
+      return missed.length === 0;
+    });
+  }
+
   /** Ends one fault of {@link inject}. */
   lift(id: string): void {
     if (!this.injected.has(id))
@@ -160,7 +182,7 @@ export class TestFaults {
   private resolve(method: string, nodes: Nodes, reserved: readonly string[] = []): string[] {
     const { topology, session } = this;
     const { t } = session;
-    const names = [nodes].flat().flatMap((list) => list.split(',').map((name) => name.trim()));
+    const names = namesIn(nodes);
     if (names.every((name) => t.world.targets().includes(name))) return names;
     const problem = names.includes('random')
       ? '"random" is a series of faults; pass it as the option "crash", "partition" or "pause"'
@@ -203,4 +225,16 @@ export class TestFaults {
     if (kept !== undefined)
       throw new UsageError(`${method}: ${kept} is assumed not to crash; partition it instead`);
   }
+}
+
+function namesIn(nodes: Nodes): string[] {
+  return [nodes].flat().flatMap((list) => list.split(',').map((name) => name.trim()));
+}
+
+/** Returns the names in each of a fault's targets. */
+function nameListsOf(fault: InjectedFault): string[][] {
+  return targetsOf(fault).map(({ target }) => {
+    if (isConcrete(target)) return namesIn(target);
+    return 'select' in target ? namesIn(target.select) : [];
+  });
 }

@@ -15,6 +15,7 @@ import { BODY_CHECKS } from '../../framework/harness/job/shown-code.ts';
 import type { Check } from '../../framework/harness/judge/check.ts';
 import { withRules, type RuleList } from '../handout-rules.ts';
 import { enforceDeadlines, type Deadlines } from './deadlines.ts';
+import { FaultPacer, type PacedFault } from './paced-faults.ts';
 import { Replay, type Recording } from './replay.ts';
 import { Session, type Driver } from './session.ts';
 import { labWorld } from '../../framework/harness/define/experiment-support.ts';
@@ -107,6 +108,7 @@ export function drivenScenario<S extends ParamsSchema, L extends Layers>(
       callTimeoutMs: limit.default(callTimeoutMs).describe('time within which a call must return'),
       limitsEachCall: z.boolean().default(false).describe('apply callTimeoutMs to each call'),
       timeoutMs: limit.default(600_000).describe('time within which the test must end'),
+      pacedFaults: z.array(z.json()).optional().describe('the faults that have afterCalls'),
       calls: z.array(recordedCall).default([]).describe("the test's calls"),
       callbacks: z
         .array(z.tuple([z.string(), jsonString]))
@@ -144,5 +146,7 @@ export function drivenScenario<S extends ParamsSchema, L extends Layers>(
 /** Lets a driver make its calls, within the deadlines of the run. */
 export function drive(session: Session, driver: Driver): Promise<void> {
   session.inOwnEvent(() => enforceDeadlines(session, session.t.params as Deadlines));
+  const { pacedFaults } = session.t.params as { pacedFaults?: PacedFault[] };
+  if (pacedFaults !== undefined) new FaultPacer(session).start(pacedFaults);
   return session.run(driver);
 }

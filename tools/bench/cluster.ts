@@ -1,17 +1,20 @@
 /** Measures the README's property, and what a failing attempt adds while fast-check shrinks. */
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
-import { ClusterFailed, withCluster } from '../testing/labs.ts';
+import { ClusterFailed, faultsFor, withCluster } from '../testing/labs.ts';
 import { median, cpuNs } from './measure.ts';
 import type { Table } from './table.ts';
 
-const inputs = fc.sample(fc.tuple(fc.nat(), fc.string()), { seed: 1, numRuns: 100 });
+const inputs = fc.sample(fc.tuple(fc.nat(), faultsFor('kvraft'), fc.string()), {
+  seed: 1,
+  numRuns: 100,
+});
 
 /** Returns the CPU time of all attempts, in seconds. */
 async function timeAttempts(fails: boolean): Promise<number> {
   const startNs = cpuNs();
-  for (const [seed, value] of inputs) {
-    const attempt = withCluster('kvraft', { seed, servers: 3, loss: 0.1 }, async (cluster) => {
+  for (const [seed, faults, value] of inputs) {
+    const attempt = withCluster('kvraft', { seed, faults }, async (cluster) => {
       const client = cluster.client();
       await client.put('k', value, 0);
       cluster.crash(await cluster.leader());

@@ -83,6 +83,11 @@ addBenchmark(
   .option('--build <folder>', 'measure another built copy of Faultlab, such as an earlier release')
   .option('--only <text>', 'use only the bugs whose group or name contains this text');
 addBenchmark('cluster', 'time the attempts of withCluster', () => import('./cluster.ts'));
+addBenchmark(
+  'properties',
+  'count the known bugs that a property finds',
+  () => import('./properties.ts'),
+);
 addBenchmark('gallery', 'measure the search on published bugs', () => import('./gallery.ts'))
   .argument('[protocols...]', 'names from examples/gallery (default: all)')
   .option('--attempts <n>', 'number of searches per protocol', parsePositiveInteger, 10)

@@ -1,11 +1,12 @@
 /**
  * @module The part of `faultlab/testing` that a test of a lab solution needs. It starts quickly,
- *   because it loads neither fast-check nor the systems of the reading list.
+ *   because it leaves out the systems of the reading list, and only `faultsFor` loads fast-check.
  */
 import type { Pack } from '../../framework/harness/pack/pack.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 
+export { faultsFor } from './faults-for.ts';
 export { loadImplementation, withInvariants } from './node-loader.ts';
 export { overSeeds } from './over-seeds.ts';
 export { withCluster, type LabClusters, type LabOptions } from './with-cluster.ts';
@@ -13,6 +14,7 @@ export type { ClusterOptions } from './cluster-plan.ts';
 export { ClusterFailed } from './node-cluster-failure.ts';
 export type { KvClient, KvService } from '../../scenarios/driven/clients.ts';
 export type { ClusterControls } from '../../scenarios/driven/controls.ts';
+export type { PacedFault } from '../../scenarios/driven/paced-faults.ts';
 export type { Nodes } from '../../scenarios/driven/faults.ts';
 export type { JobInput, MapReduceCluster } from '../../scenarios/lab1-mapreduce/driven.ts';
 export type { KvCluster } from '../../scenarios/lab2-kv/driven.ts';

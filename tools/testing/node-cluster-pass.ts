@@ -6,7 +6,7 @@ import { unmetFault, type RunResult } from '../../framework/harness/judge/result
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import type { Session } from '../../scenarios/driven/session.ts';
-import type { ClusterOptions } from './cluster-plan.ts';
+import { isPaced, type ClusterOptions } from './cluster-plan.ts';
 import { warnOfGaps, warnOnce } from './node-warning.ts';
 
 /**
@@ -52,10 +52,12 @@ function noInvariantText({ unchecked = [] }: RunResult): string {
 
 /** Describes the faults without an effect, separately for the options and for the body's calls. */
 function idleFaultsOf(
-  { faults: listed = [] }: ClusterOptions,
+  { faults: given = [] }: ClusterOptions,
   { plan, idleFaults, ineffectiveFaults }: Run,
   { t: { world }, needNoEffect }: Session,
 ): Record<'ofOptions' | 'ofMethods', string[]> {
+  // A paced fault is not in the plan. It may be idle, because it is made for bodies of any length.
+  const listed = given.filter((one) => !isPaced(one));
   // Among the many short runs of a property, a random loss is bound to spare some.
   const unchanged = plan.faults.filter(
     (one) => !('ppm' in one) && ineffectiveFaults?.includes(one.id),

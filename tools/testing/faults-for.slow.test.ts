@@ -1,0 +1,134 @@
+import * as fc from 'fast-check';
+import { describe, expect, test, vi } from 'vitest';
+import {
+  ClusterFailed,
+  faultsFor,
+  withCluster,
+  type ClusterOptions,
+  type KvService,
+  type PacedFault,
+} from './labs.ts';
+
+const sample = (arbitrary: fc.Arbitrary<PacedFault[]>): PacedFault[][] =>
+  fc.sample(arbitrary, { seed: 1, numRuns: 300 });
+const kindsOf = (lists: PacedFault[][]): Set<string> => new Set(lists.flat().map((f) => f.kind));
+
+async function putAndGet(cluster: KvService): Promise<number> {
+  const client = cluster.client();
+  await client.put('k', 'v', 0);
+  await client.get('k');
+  return cluster.now();
+}
+
+describe('faultsFor', () => {
+  test.each(['mapreduce', 'kv', 'raft', 'kvraft', 'shardkv'] as const)(
+    'generates every family for %s, and never more than 10% of drift',
+    (lab) => {
+      const lists = sample(faultsFor(lab));
+      const driftOf = (faults: PacedFault[], sign: number): number =>
+        faults.reduce(
+          (ppm, f) => ppm + Math.max(0, f.kind === 'clock' ? sign * (f.driftPpm ?? 0) : 0),
+          0,
+        );
+
+      expect([...kindsOf(lists)]).toEqual(
+        expect.arrayContaining(['crash', 'partition', 'pause', 'duplicate', 'clock', 'disk-error']),
+      );
+      for (const sign of [1, -1])
+        expect(Math.max(...lists.map((faults) => driftOf(faults, sign)))).toBe(100_000);
+    },
+  );
+
+  test('generates only the kinds that are asked for', () => {
+    const lists = sample(faultsFor('raft', { kinds: ['pause', 'clock'] }));
+
+    expect(kindsOf(lists)).toEqual(new Set(['pause', 'clock']));
+  });
+
+  test.each([
+    [['paxos'], 'unknown lab "paxos"; use one of: mapreduce, kv, raft, kvraft, shardkv'],
+    [['raft', { kinds: ['bit-rot'] }], 'unknown kind "bit-rot"; use one of: crash, partition,'],
+    [['raft', { kinds: [] }], 'expected a list with any of: crash,'],
+    [['raft', { kind: ['crash'] }], 'kinds'],
+  ])('rejects %j', (args, message) => {
+    expect(() => faultsFor(...(args as ['raft']))).toThrow(message);
+  });
+
+  test('shrinks to the faults that matter, which replay from a path or when pasted', async () => {
+    const run = async (seed: number, faults: PacedFault[]): Promise<void> => {
+      await withCluster('kv', { seed, faults, bug: 'KV1' }, putAndGet);
+    };
+    const property = fc.asyncProperty(fc.nat(), faultsFor('kv'), run);
+    const found = await fc.check(property, { seed: 1 });
+    const again = await fc.check(property, {
+      seed: 1,
+      path: found.counterexamplePath!,
+      endOnFailure: true,
+    });
+    const [seed, faults] = JSON.parse(fc.stringify(found.counterexample)) as [number, PacedFault[]];
+
+    expect(faults).not.toEqual([]);
+    for (const i of faults.keys()) await run(seed, faults.toSpliced(i, 1));
+    expect(again.counterexample).toEqual(found.counterexample);
+    await expect(run(seed, faults)).rejects.toBeInstanceOf(ClusterFailed);
+  });
+});
+
+describe('a fault with afterCalls', () => {
+  const crash: PacedFault = { kind: 'crash', node: 'all', afterCalls: 1, atMs: 0, untilMs: 5000 };
+  const run = (options: ClusterOptions): Promise<number> =>
+    withCluster('kvraft', options, putAndGet);
+
+  test('starts when that many calls have returned, and ends after its duration', async () => {
+    const [putMs, getMs] = await withCluster('kv', { faults: [crash] }, async (cluster) => {
+      const client = cluster.client();
+      await cluster.sleep(100);
+      await client.put('k', 'v', 0);
+      return [cluster.now(), await client.get('k').then(() => cluster.now())];
+    });
+
+    expect(putMs).toBeLessThan(110);
+    expect(getMs).toBeGreaterThan(5100);
+  });
+
+  test.each(['leader', 'c0'])('waits for %s', async (name) => {
+    const faults: PacedFault[] = [
+      { kind: 'pause', node: name, afterCalls: 0, atMs: 0, untilMs: 300 },
+    ];
+    const pausedMs = async (options: ClusterOptions): Promise<number> =>
+      await withCluster('kvraft', options, async (cluster) => {
+        await cluster.leader();
+        return await putAndGet(cluster);
+      });
+
+    expect(await pausedMs({ faults })).toBeGreaterThan((await pausedMs({})) + 150);
+  });
+
+  test("does not count towards a call's limit, unlike the time after it", async () => {
+    expect(await run({ faults: [crash], callTimeoutMs: 4000 })).toBeGreaterThan(5000);
+    await expect(
+      withCluster('kvraft', { faults: [crash], callTimeoutMs: 4000 }, async (cluster) => {
+        await cluster.leader();
+        cluster.crash('all');
+        await putAndGet(cluster);
+      }),
+    ).rejects.toMatchObject({ reason: expect.stringContaining('callTimeoutMs') as unknown });
+  });
+
+  test('may come after the last call, without a warning or a vacuous test', async () => {
+    const warn = vi.spyOn(process, 'emitWarning');
+
+    expect(await run({ faults: [{ ...crash, afterCalls: 3 }] })).toBeLessThan(2000);
+    expect(warn).not.toHaveBeenCalled();
+  });
+
+  test.each([
+    [{ node: 'laeder', afterCalls: 9 }, 'unknown node "laeder"'],
+    [{ node: 'c0' }, 'c0 is assumed not to crash'],
+    [{ afterCalls: -1 }, 'faults: afterCalls'],
+    [{ untilMs: undefined }, 'faults: untilMs'],
+    [{ untilMs: 0 }, 'untilMs: expected more than atMs'],
+  ])('is rejected with %o', async (change, message) => {
+    await expect(run({ faults: [{ ...crash, ...change }] })).rejects.toThrow(message);
+  });
+});
