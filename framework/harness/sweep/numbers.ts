@@ -17,7 +17,7 @@ export const WAIT_KEY = 'overallWaitMs';
 
 /** Lists a run's usual quantities, its other percentiles, totals, counters and longest wait. */
 export function numbersOf(result: RunResult): Quantity[] {
-  const { measured, activity, longestWait } = result;
+  const { measured, activity, counts = {}, longestWait } = result;
   const fixed = [
     ...(measured === undefined ? [] : [...quantitiesOf(measured), ...detailsOf(measured)]),
     quantity('totalOperations', 'operations', result.operations),
@@ -26,7 +26,7 @@ export function numbersOf(result: RunResult): Quantity[] {
     quantity('bytesSaved', 'bytes written', result.bytesSaved),
   ];
   const numbers = new Map(fixed.map((one) => [one.key, one]));
-  for (const [name, value] of Object.entries(activity)) {
+  for (const [name, value] of [...Object.entries(activity), ...Object.entries(counts)]) {
     const [wanted, label] = COUNTERS.get(name) ?? [camelCase(name), name];
     let key = wanted;
     while (numbers.has(key)) key += 'Count';

@@ -13,9 +13,11 @@ export function numberCell(value: number | undefined): number | undefined {
 }
 
 export class NumberColumns {
-  private readonly rows: { readonly cells: Cells; readonly counters: Set<string> }[] = [];
+  private readonly rows: { readonly cells: Cells; readonly counters?: Set<string> }[] = [];
   /** The names of the counters that each scenario has recorded with each code. */
   private readonly counters = new Map<string, Set<string>>();
+  /** The counters of `env.count` and `env.probe`, which are 0 for any code that lacks them. */
+  private readonly own = new Set<string>();
 
   add(result: RunResult, { row, code }: SweepHeader): void {
     const { values = [] } = row ?? {};
@@ -23,13 +25,14 @@ export class NumberColumns {
     const counters = this.counters.get(source) ?? new Set();
     this.counters.set(source, counters);
     const cells: Cells = new Map(values.flatMap(([name, value]) => variableCells(name, value)));
-    for (const { key, value, isCounter } of numbersOf(result)) {
+    for (const { key, label, value, isCounter } of numbersOf(result)) {
       const name = values.some(([varied]) => varied === key) ? `${key}Count` : key;
       cells.set(name, numberCell(value));
       if (isCounter === true) counters.add(name);
+      if (isCounter === true && Object.hasOwn(result.counts ?? {}, label)) this.own.add(name);
     }
     // A run that has failed may have ended before it reported its counters.
-    this.rows.push({ cells, counters: result.verdict === 'pass' ? counters : new Set() });
+    this.rows.push({ cells, ...(result.verdict === 'pass' && { counters }) });
   }
 
   /** Appends the columns that a table lacks. The table has a heading, and one row per `add`. */
@@ -41,7 +44,10 @@ export class NumberColumns {
       [...heading, ...names],
       ...this.rows.map(({ cells, counters }, i) => [
         ...table[i]!,
-        ...names.map((name) => cells.get(name) ?? (counters.has(name) ? 0 : '')),
+        ...names.map(
+          (name) =>
+            cells.get(name) ?? (counters && (counters.has(name) || this.own.has(name)) ? 0 : ''),
+        ),
       ]),
     ];
   }
