@@ -1,6 +1,9 @@
 /** The JSON of each part of a state. States never change, and share their unchanged parts. */
 const texts = new WeakMap<object, string>();
 
+/** The JSON of the latest pair in which each object was the value of a map. */
+const pairs = new WeakMap<object, { readonly key: unknown; readonly text: string }>();
+
 /** Like `JSON.stringify`, for a frozen state of a node. A map becomes a list of pairs. */
 export function stateJson(value: unknown): string | undefined {
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
@@ -10,13 +13,28 @@ export function stateJson(value: unknown): string | undefined {
 }
 
 function objectJson(value: object): string {
-  const item = (one: unknown): string => stateJson(one) ?? 'null';
-  if (value instanceof Map)
-    return `[${Array.from(value, ([key, one]) => `[${item(key)},${item(one)}]`).join()}]`;
-  if (Array.isArray(value)) return `[${value.map(item).join()}]`;
+  if (value instanceof Map) return mapJson(value);
+  if (Array.isArray(value)) return `[${value.map(itemJson).join()}]`;
   const fields = Object.entries(value).flatMap(([name, one]) => {
     const text = stateJson(one);
     return text === undefined ? [] : `${JSON.stringify(name)}:${text}`;
   });
   return `{${fields.join()}}`;
+}
+
+function mapJson(map: ReadonlyMap<unknown, unknown>): string {
+  const parts: string[] = [];
+  map.forEach((value, key) => {
+    let pair = pairs.get(value as object);
+    if (pair === undefined || pair.key !== key) {
+      pair = { key, text: `[${itemJson(key)},${itemJson(value)}]` };
+      if (typeof value === 'object' && value !== null) pairs.set(value, pair);
+    }
+    parts.push(pair.text);
+  });
+  return `[${parts.join()}]`;
+}
+
+function itemJson(item: unknown): string {
+  return stateJson(item) ?? 'null';
 }
