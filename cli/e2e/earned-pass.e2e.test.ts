@@ -1,8 +1,8 @@
 /** Tests that a command with default settings passes only what it has tested. */
-import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { describe, expect, test } from 'vitest';
-import { writeSources } from '../../framework/nodejs/testing/run-sources.ts';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
 import { EXAMPLES, run } from '../testing/built-command.ts';
 
 const example = (name: string): string => readFileSync(join(EXAMPLES, name), 'utf8');
@@ -10,17 +10,19 @@ const bank = example('deposits.scenario.ts').replace(/ {2}autoFaults.*\n/, '');
 const wrongBank = bank.replace('./deposits.ts', './twice.ts');
 const NAP = "world: { faults: [{ id: 'nap', kind: 'delay', extraMs: [1, 1], atMs: 0 }] },";
 
-const cwd = dirname(
-  writeSources({
-    'deposits.ts': example('deposits.ts'),
-    'twice.ts': example('deposits.ts').replace(/if \(number > .*\) \{/, 'if (true) {'),
-    'correct.ts': bank,
-    'wrong.ts': wrongBank,
-    'own-faults.ts': wrongBank.replace('setup(t)', `${NAP} $&`),
-    'healed.ts': bank.replace('await t.clientsDone();', 't.heal(); $&'),
-    'kv.ts': example('kv-async.ts'),
-  })('any'),
-);
+const FILES = {
+  'deposits.ts': example('deposits.ts'),
+  'twice.ts': example('deposits.ts').replace(/if \(number > .*\) \{/, 'if (true) {'),
+  'correct.ts': bank,
+  'wrong.ts': wrongBank,
+  'own-faults.ts': wrongBank.replace('setup(t)', `${NAP} $&`),
+  'healed.ts': bank.replace('await t.clientsDone();', 't.heal(); $&'),
+  'kv.ts': example('kv-async.ts'),
+};
+
+const cwd = mkdtempSync(join(tmpdir(), 'faultlab-earned-'));
+afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
 
 /** Returns a command's exit code, and its output on one line. */
 async function outcomeOf(line: string): Promise<[number | null, string]> {

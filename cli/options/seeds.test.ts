@@ -7,7 +7,8 @@ import { targetSpec } from './target-spec.ts';
 describe('which seeds a sweep runs', () => {
   test.each<[SeedOptions, string[]]>([
     [{ seeds: '3..6' }, ['3', '4', '5', '6']],
-    [{ seeds: '7' }, ['7']],
+    [{ seeds: '3' }, ['1', '2', '3']],
+    [{ seeds: '7..7' }, ['7']],
     [{ seeds: '0..1' }, ['0', '1']],
     [{ seeds: '4f2c/9..10' }, ['4f2c/9', '4f2c/10']],
     [{ seeds: 'a/b/1' }, ['a/b/1']],

@@ -68,7 +68,8 @@ async function simulatedOutput(file: string, seed: number, request?: string): Pr
     description: 'runs one program',
     world: { ties: 'random', disk: seed % 2 === 0 ? 'lossy' : 'perfect' },
     setup(t) {
-      if (request) t.addNode('server', nodeProgram(file, { args: ['server', '0.0.0.0', '80'] }));
+      const server = { args: ['server', '0.0.0.0', '80'], failOnUncaught: false };
+      if (request) t.addNode('server', nodeProgram(file, server));
       t.addClient('host', nodeProgram(file, { args, env, onOutput }));
     },
   });

@@ -405,7 +405,7 @@ describe('processes', () => {
   });
 
   test('process.exit crashes the node, and restartMs starts it again', async () => {
-    const stopped = await simulate(['exit']);
+    const stopped = await simulate(['exit'], {}, { failOnUncaught: false });
     expect([stopped.result.activity['crashes'], stopped.lines]).toEqual([1, []]);
     const restarted = await simulate(['exit'], {}, { restartMs: 4900 });
     expect(restarted.result.activity['crashes']).toBe(4);
@@ -442,8 +442,8 @@ describe('processes', () => {
     expect(lines.slice(1)).toEqual(Array(10).fill(expect.stringContaining('(/app/main.cjs:')));
   });
 
-  test.each(['throws', 'rejects'])('a program that %s crashes its node', async (part) => {
-    const { result, lines } = await simulate([part]);
+  test.each(['throws', 'rejects'])('a program that %s can crash only its node', async (part) => {
+    const { result, lines } = await simulate([part], {}, { failOnUncaught: false });
     expect(result).toMatchObject({
       verdict: 'pass',
       activity: { crashes: 1, 'uncaught exceptions': 1 },

@@ -108,20 +108,24 @@ test('SQL statements and Redis commands are named', async () => {
   expect(named).toEqual(['REDIS GET', 'SQL UPDATE account', 'SQL SELECT item']);
 });
 
+const TOLERANT = { failOnUncaught: false };
+
 test.each([
   ['fails', ['the program on server exited with code 1']],
   ['exits 2', ['the program on server exited with code 2']],
   ['exits 0', undefined],
 ])('a program that %s has the warnings %j', async (part, warnings) => {
-  expect((await simulate([part])).result.warnings).toEqual(warnings);
+  expect((await simulate([part], {}, TOLERANT)).result.warnings).toEqual(warnings);
 });
 
-test('an uncaught exception is a warning with a stack, or a failure on request', async () => {
-  expect((await simulate(['throws'])).result).toMatchObject({
+test('an uncaught exception is a failure, or a warning with a stack on request', async () => {
+  expect((await simulate(['throws'], {}, TOLERANT)).result).toMatchObject({
     verdict: 'pass',
     warnings: [expect.stringMatching(/^uncaught exception on server: Error: thrown\n.*late.*main/)],
   });
-  expect((await simulate(['throws'], {}, { failOnUncaught: true })).result).toMatchObject({
+  expect(
+    (await simulate(['throws'], {}, { failOnUncaught: true, restartMs: 9 })).result,
+  ).toMatchObject({
     verdict: 'crash',
     reason: expect.stringContaining('thrown'),
   });
@@ -130,7 +134,7 @@ test('an uncaught exception is a warning with a stack, or a failure on request',
 test('a passing run and a passing sweep print the stack of an uncaught exception', async () => {
   const results = [];
   for (const [seed, part] of ['race', 'throws', 'race', 'throws', 'race'].entries()) {
-    results.push((await simulate([part], {}, { seed })).result);
+    results.push((await simulate([part], {}, { seed, ...TOLERANT })).result);
   }
   expect(runLine(results[1]!)).toMatch(/warning: uncaught exception on server.*\n.*at late/);
   expect(sweepBlock(summarise('programs', results, [], false))).toMatch(

@@ -7,7 +7,7 @@ import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { groupBy } from '../../framework/harness/group-by.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
-import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { makePlan, startOfSearch } from '../../framework/harness/run/make-plan.ts';
 import { Origin } from '../../framework/harness/search/origin.ts';
 import type { Runner } from '../../framework/harness/search/runner.ts';
 import { searchRuns, strategyNames } from '../../framework/harness/search/search.ts';
@@ -55,7 +55,8 @@ export async function attempt(url: string, seed: number, options: Options): Prom
   const { value: last, cpuMs } = await time(async () => {
     let origin: Origin | undefined;
     for (let number = 1; ; number++) {
-      const first = makePlan(scenario, `${seed}-${number}`, { params: { fixed } });
+      const drawn = makePlan(scenario, `${seed}-${number}`, { params: { fixed } });
+      const first = startOfSearch(scenario, drawn);
       origin ??= new Origin(first);
       for await (const one of searchRuns(first, runner, { origin, number })) {
         const { result } = one.run;

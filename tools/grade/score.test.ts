@@ -86,7 +86,7 @@ describe('the score, verdict and exit code of a grade', () => {
     ['never started', ran({}), 'not run', '50 unknown 2'],
     ['was left out', skipped, 'not run', '100 pass 0'],
     ['is forfeited', unrun({ kind: 'forfeited', reason: '', cause: '' }), 'not run', '50 pass 0'],
-    ['has no code', unrun({ kind: 'noCode' }), 'not run', '50 pass 0'],
+    ['has no code', unrun({ kind: 'noCode' }), 'not run', '50 vacuous 2'],
     ['does not compile', uncompiled, 'not compiled', '50 crash 64'],
     ['is unsupported', unrun(unsupported), 'unsupported', '100 unknown 2'],
     ['is unofficial and unsupported', unrun(unsupported, EXTRA), 'unsupported', '100 pass 0'],

@@ -1,4 +1,4 @@
-/** Tests each default of a user's scenario with a wrong program, and with the closest correct one. */
+/** Tests each default of a user's scenario with a wrong program and the closest correct one. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { AutoFaults } from '../../framework/harness/define/auto-faults.ts';
@@ -7,7 +7,15 @@ import { nodeProgram, type NodeProgramOptions } from '../../framework/nodejs/ind
 import { writeSources } from '../../framework/nodejs/testing/run-sources.ts';
 import { registerModel } from '../../porcupine-ts/index.ts';
 import type { Env, FaultAction } from '../../sim/index.ts';
-import { clientIntents, faultActions, plans, runScenario, testProperty } from './index.ts';
+import { asWholeTest } from './whole-test.ts';
+import {
+  clientIntents,
+  faultActions,
+  faultlabMatchers,
+  plans,
+  runScenario,
+  testProperty,
+} from './index.ts';
 import { planInTest, runInTest } from './node-run-plan.ts';
 
 /** Runs seed 1. After a failure, `runScenario` would bundle this file to find its scenario. */
@@ -72,9 +80,13 @@ describe('a crash', () => {
 
   test('tears a write only if the search is asked to, also in generated plans', async () => {
     const wholeOrNone = { valid: [RECORD, ''] };
-    const torn = store({ autoFaults: { unsynced: true } }, wholeOrNone);
+    // The scenario does not retry its calls.
+    const autoFaults = { crash: false, pause: false };
+    const torn = store({ autoFaults: { ...autoFaults, unsynced: true } }, wholeOrNone);
 
-    expect(await search(store({}, wholeOrNone))).toMatch(/^pass[^]*not tried:.* unsynced \(torn/);
+    expect(await search(store({ autoFaults }, wholeOrNone))).toMatch(
+      /^pass[^]*not tried:.* unsynced \(torn/,
+    );
     expect(await search(torn)).toContain('The search chose the disk profile');
     expect(await search(torn, { plans: plans(torn) })).toContain('The search chose the disk');
   });
@@ -151,6 +163,17 @@ describe('t.record', () => {
   ])('counts an operation with %s as completed', async (_, write) => {
     expect(await verdictOf(register(write), down)).toBe('violation');
   });
+});
+
+test('toBeLinearizable needs an operation in one history of the test', async () => {
+  const read = { clientId: 0, input: { op: 'read' }, output: { value: null }, call: 0, return: 1 };
+  const judging = (...histories: object[][]): Promise<unknown> =>
+    asWholeTest(async () =>
+      histories.map((one) => faultlabMatchers.toBeLinearizable(one as never, registerModel).pass),
+    );
+
+  await expect(judging([], [])).rejects.toThrow('vacuous: toBeLinearizable got only empty');
+  expect(await judging([], [read])).toEqual([true, true]);
 });
 
 describe('an unknown option', () => {

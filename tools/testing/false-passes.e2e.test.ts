@@ -18,7 +18,7 @@ import {
   testProperty,
   testRegressions,
 } from './index.ts';
-import { asWholeTest } from '../test-support/test-ending.ts';
+import { asWholeTest } from './whole-test.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'faultlab-slips-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));

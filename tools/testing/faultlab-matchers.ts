@@ -4,6 +4,8 @@ import { isAsExpected } from '../../framework/harness/judge/result.ts';
 import { judgeHistory } from './judge-history.ts';
 import { assertionOf } from './node-assertion.ts';
 import { failureText, passText, resultOf, type Judged } from './node-failure-text.ts';
+import { addDemands } from './node-demands.ts';
+import { callingTask } from './node-vitest.ts';
 import { warnOnce } from './node-warning.ts';
 
 /** The result of a matcher, in the form that Vitest and Jest expect. */
@@ -27,6 +29,8 @@ export interface FaultlabMatchers {
   ): MatcherResult;
 }
 
+const NO_OPERATIONS = 'toBeLinearizable got only empty histories; record the operations first';
+
 /** The matchers `toPass` and `toBeLinearizable`, to be registered with `expect.extend`. */
 export const faultlabMatchers: FaultlabMatchers = {
   toPass(received) {
@@ -39,8 +43,9 @@ export const faultlabMatchers: FaultlabMatchers = {
       model,
       maxSteps,
     );
-    if (received.length === 0)
-      warnOnce('toBeLinearizable: the history is empty, because no operation was recorded.');
+    // One history of a property may be empty by chance.
+    const unmet = received.length === 0 ? [NO_OPERATIONS] : [];
+    addDemands({ verdict: isLinearizable ? 'pass' : 'violation', unmet }, callingTask(), 'history');
     // A property calls the matcher many times, and each history has other counts and values.
     for (const line of warning?.split('\n') ?? [])
       warnOnce(

@@ -49,7 +49,8 @@ async function outcomeOf({ top, start, set, get = SAVED, fields }: Store): Promi
 }
 
 const STORE =
-  'class Store { #v; put(v) { this.#keep(v); } #keep(v) { this.#v = v; } get() { return this.#v; } }';
+  'class Store { #v; put(v) { this.#keep(v); } #keep(v) { this.#v = v; } ' +
+  'get() { return this.#v; } }';
 
 test.each<[string, Store]>([
   ['a variable', { top: 'let data;', set: 'data = v', get: 'data' }],
@@ -71,7 +72,9 @@ test.each<[string, Store]>([
   [
     'a closure',
     {
-      top: 'const make = () => { let x; return { put(v) { x = v; }, get: () => x }; }, data = make();',
+      top:
+        'const make = () => { let x; return { put(v) { x = v; }, get: () => x }; }, ' +
+        'data = make();',
       set: 'data.put(v)',
       get: 'data.get()',
     },
@@ -90,7 +93,7 @@ test.each<[string, Store]>([
   ],
 ])('data in %s does not pass', async (_, store) => {
   expect(await outcomeOf(store)).toMatch(
-    /store has restarted, and reads the module-level variable _?data \(.*store.scenario.mjs:3:\d+\).*Declare/,
+    /store has restarted.* variable _?data \(.*store.scenario.mjs:3:\d+\).*Declare/,
   );
 });
 

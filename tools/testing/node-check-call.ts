@@ -98,7 +98,7 @@ function objectProblem(what: string, value: unknown): string | undefined {
   return `${what}: expected an object, got ${inspect(value, { depth: 0 })}`;
 }
 
-/** Rejects an option that is valid elsewhere, if ignoring it would leave code or faults untested. */
+/** Rejects an option that is valid elsewhere, but would leave code or faults untested here. */
 function omissionProblem(
   caller: Caller,
   { layers, implementation, autoFaults = false }: CodeUnderTest & { readonly autoFaults?: unknown },

@@ -10,16 +10,25 @@ import { warnOnce } from './node-warning.ts';
 
 type Demands = Pick<RunResult, 'situations' | 'unmet'>;
 
+/** What the runs of a test have left open so far. */
+interface Open extends Pick<Demands, 'situations'> {
+  /** For each kind of call, the items that all calls of that kind have listed. */
+  readonly unmet: Map<string, readonly string[]>;
+  readonly hasPassed: boolean;
+}
+
 /** The demands of each running test, or of the whole process if Vitest does not run it. */
-const tests = new Map<VitestTask | undefined, Demands & { readonly hasPassed: boolean }>();
+const tests = new Map<VitestTask | undefined, Open>();
 
 /**
  * Adds a run to its test. The test fails at its end if a situation of `sometimes` has occurred in
  * no run, or if all runs have listed the same item as unmet.
+ * @param kind separates calls that cannot meet each other's demands
  */
 export function addDemands(
   run: Demands & Pick<RunResult, 'verdict'>,
   task: VitestTask | undefined,
+  kind: 'run' | 'history' = 'run',
 ): void {
   if (task?.context === undefined && vitestWorker() !== undefined) {
     for (const text of missedSituations(run.situations))
@@ -27,9 +36,10 @@ export function addDemands(
     return;
   }
   const known = tests.get(task);
+  const unmet: Open['unmet'] = known?.unmet ?? new Map();
   tests.set(task, {
     situations: addSituations(known?.situations, run.situations),
-    unmet: stillUnmet(known?.unmet, run.unmet),
+    unmet: unmet.set(kind, stillUnmet(unmet.get(kind), run.unmet)),
     hasPassed: known?.hasPassed === true || run.verdict === 'pass',
   });
   if (known !== undefined) return;
@@ -38,10 +48,10 @@ export function addDemands(
 }
 
 function checkDemands(task: VitestTask | undefined): void {
-  const { situations, unmet = [], hasPassed } = tests.get(task)!;
+  const { situations, unmet, hasPassed } = tests.get(task)!;
   tests.delete(task);
   // A failed run ends early, and so does a test that has failed or was skipped.
   const isCutShort = !hasPassed || ['fail', 'skip'].includes(task?.result?.state ?? '');
-  const missed = [...missedSituations(situations), ...unmet];
+  const missed = [...missedSituations(situations), ...[...unmet.values()].flat()];
   if (missed.length > 0 && !isCutShort) throw new Error(`vacuous: ${missed.join(', and ')}`);
 }

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { z } from 'zod';
 import type { AutoFaults } from '../../framework/harness/define/auto-faults.ts';
 import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
@@ -122,12 +123,11 @@ describe('testProperty', () => {
     vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
     onTestFinished(() => void vi.restoreAllMocks());
     const faults = [{ id: 'late', kind: 'pause', node: 'server', atMs: 3_000_000 } as const];
-    const { text } = await testProperty(journal(), {
-      ...quickly,
-      runs: 1,
-      faults,
-      autoFaults: true,
-    });
+    // A generated fault may be idle, unlike one that the test lists.
+    const scenario = journal();
+    const generated = fc.constant(makePlan(scenario, '1', { faults }));
+    const options = { ...quickly, runs: 1, plans: generated, autoFaults: true };
+    const { text } = await testProperty(scenario, options);
 
     expect(text).toContain('faults tried without effect: pause\n');
     expect(text).toContain('faults never tried: crash, partition,');

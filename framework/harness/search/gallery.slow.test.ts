@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { Scenario } from '../define/scenario.ts';
 import { packageFile } from '../files/node-package-file.ts';
-import { makePlan } from '../run/make-plan.ts';
+import { makePlan, startOfSearch } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan } from '../run/run-plan.ts';
 import type { Runner } from './runner.ts';
@@ -19,7 +19,7 @@ test.for(readdirSync(GALLERY).filter((file) => file.endsWith('.scenario.ts')))(
   async (file) => {
     const { default: scenario } = (await import(`${GALLERY}/${file}`)) as { default: Scenario };
     const run: Runner['run'] = (plan, how) => runPlan(scenario, plan, { ...how, host: nodeHost() });
-    const rounds = new SeedSearch((seed) => makePlan(scenario, seed));
+    const rounds = new SeedSearch((seed) => startOfSearch(scenario, makePlan(scenario, seed)));
     const verdicts: string[] = [];
     for (let n = 1, runs = 0; runs < MAX_RUNS && verdicts.length === 0; n++) {
       const { plan, search } = await rounds.run(`1-${n}`, { run });

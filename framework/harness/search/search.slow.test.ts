@@ -5,7 +5,7 @@ import type { Plan } from '../define/plan.ts';
 import { defineScenario, type Scenario } from '../define/scenario.ts';
 import { searchedFaults, settingsFor } from '../define/searched-faults.ts';
 import type { FinishedRun } from '../judge/check.ts';
-import { isDiskChosen, makePlan } from '../run/make-plan.ts';
+import { isDiskChosen, makePlan, startOfSearch } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';
 import { shrink } from '../testing/shrink.ts';
@@ -321,7 +321,8 @@ async function searched(one: Scenario, rounds: number = 4): Promise<Run[]> {
   };
   const runs: Run[] = [];
   for (let seed = 1; seed <= rounds; seed++) {
-    for await (const found of searchRuns(makePlan(one, String(seed)), runner)) runs.push(found.run);
+    for await (const found of searchRuns(startOfSearch(one, makePlan(one, String(seed))), runner))
+      runs.push(found.run);
   }
   return runs;
 }
@@ -472,7 +473,8 @@ function journalWith(
 test.for<[string, boolean, Parameters<typeof journalWith>[1], boolean]>([
   ['"all" finds a missing fsync', false, { autoFaults: { all: true, corruption: false } }, true],
   ['"all" passes code that syncs', true, { autoFaults: { all: true, corruption: false } }, false],
-  ['unsynced writes survive by default', false, {}, false],
+  ['a missing fsync is found by default', false, {}, true],
+  ['unsynced writes may survive', false, { autoFaults: { unsynced: false } }, false],
   [
     'a chosen disk wins',
     false,

@@ -3,7 +3,7 @@ import { DiskError } from '../../../sim/index.ts';
 import type { AutoFaults } from '../define/auto-faults.ts';
 import { defineScenario, type Scenario } from '../define/scenario.ts';
 import { addExtents, type SearchExtent } from '../define/search-extent.ts';
-import { makePlan, type PlanOverrides } from '../run/make-plan.ts';
+import { makePlan, startOfSearch, type PlanOverrides } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan } from '../run/run-plan.ts';
 import { observe, type Runner, type SearchRun } from './runner.ts';
@@ -133,7 +133,9 @@ async function extentsOf(
   seeds: readonly string[],
   overrides: PlanOverrides = {},
 ): Promise<SearchExtent[]> {
-  const search = new SeedSearch((seed) => makePlan(scenario, seed, overrides));
+  const search = new SeedSearch((seed) =>
+    startOfSearch(scenario, makePlan(scenario, seed, overrides), overrides),
+  );
   const extents: SearchExtent[] = [];
   for (const seed of seeds) extents.push((await search.run(seed, runnerOf(scenario))).search);
   return extents;

@@ -8,7 +8,7 @@ import type { Scenario } from '../define/scenario.ts';
 import { addExtents, type SearchExtent } from '../define/search-extent.ts';
 import { groupBy } from '../group-by.ts';
 import { checkFixed } from '../regression/check-fixed.ts';
-import { makePlan } from '../run/make-plan.ts';
+import { makePlan, startOfSearch } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';
 import { shrink } from '../testing/shrink.ts';
@@ -33,11 +33,11 @@ async function search(
   seed: number,
 ): Promise<{ failed: Run[]; singles: SearchExtent['singleFaults'] }> {
   const runner: Runner = { run: (plan, how) => run(scenario, plan, how) };
-  const origin = new Origin(makePlan(scenario, `${seed}-1`));
+  const origin = new Origin(startOfSearch(scenario, makePlan(scenario, `${seed}-1`)));
   const failed: Run[] = [];
   let extent: SearchExtent | undefined;
   for (let number = 1; number <= 20; number++) {
-    const first = makePlan(scenario, `${seed}-${number}`);
+    const first = startOfSearch(scenario, makePlan(scenario, `${seed}-${number}`));
     const round = await startRound(first, runner, { origin, number });
     for (let part = 0; part < ROUND_PARTS && !failed.some(isSingle); part++) {
       // The odd parts are the single faults. One round of the other strategies is enough.

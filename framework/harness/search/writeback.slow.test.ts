@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Env } from '../../../sim/index.ts';
 import { mayAffect, type AutoFaults } from '../define/auto-faults.ts';
 import { defineScenario, type Scenario } from '../define/scenario.ts';
-import { makePlan } from '../run/make-plan.ts';
+import { makePlan, startOfSearch } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan } from '../run/run-plan.ts';
 import type { Runner } from './runner.ts';
@@ -70,7 +70,7 @@ async function failedCheck(scenario: Scenario): Promise<string | undefined> {
   const runner: Runner = {
     run: (plan, how) => runPlan(scenario, plan, { ...how, host: nodeHost() }),
   };
-  for await (const { run } of searchRuns(makePlan(scenario, '1'), runner))
+  for await (const { run } of searchRuns(startOfSearch(scenario, makePlan(scenario, '1')), runner))
     if (run.result.verdict !== 'pass') return run.result.check ?? run.result.verdict;
   return undefined;
 }

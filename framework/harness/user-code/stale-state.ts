@@ -1,6 +1,6 @@
 /**
  * Refuses the pass of a run in which a restarted node reads what it wrote to a module before its
- * crash. All nodes share one instance of a scenario's modules, so a simulated crash keeps such data.
+ * crash. All nodes share one instance of a scenario's modules, so a simulated crash keeps it.
  */
 import type { AnyNode, Identifier } from 'acorn';
 import type { BundleRewriter } from '../../nodejs/load/bundle-body.ts';

@@ -1,5 +1,5 @@
 import { vi } from 'vitest';
-import { callingTask } from '../testing/node-vitest.ts';
+import { callingTask } from './node-vitest.ts';
 
 /**
  * Runs `work` as if it were the whole of the current test, so that a test can assert on the errors

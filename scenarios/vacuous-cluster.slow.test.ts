@@ -1,10 +1,15 @@
 /** Tests that `withCluster` does not pass without what the test has asked for. */
 import { beforeAll, expect, test, vi } from 'vitest';
-import { operationInvariant } from '../../framework/harness/core.ts';
-import { makeKvServer } from '../../kvsrv/index.ts';
-import { makeRaft, raftInvariant, type MakeRaft } from '../../raft/index.ts';
-import { asWholeTest } from '../test-support/test-ending.ts';
-import { loadImplementation, withCluster, type KvService, type RaftCluster } from './labs.ts';
+import { operationInvariant } from '../framework/harness/core.ts';
+import { makeKvServer } from '../kvsrv/index.ts';
+import { makeRaft, raftInvariant, type MakeRaft } from '../raft/index.ts';
+import { asWholeTest } from '../tools/testing/whole-test.ts';
+import {
+  loadImplementation,
+  withCluster,
+  type KvService,
+  type RaftCluster,
+} from '../tools/testing/labs.ts';
 
 beforeAll(() => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
