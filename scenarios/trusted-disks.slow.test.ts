@@ -20,8 +20,8 @@ test.each([
   ['mapreduce/chaos-shared', 'wipe', 'w0', ['wiped disk']],
 ] as const)('in %s, a %s of %s breaks the assumptions %j', async (name, fault, node, broken) => {
   const scenario = registry.scenario(name);
-  const plan = { ...makePlan(scenario, '1'), faults: [FAULTS[fault](node)] };
-  const { limits } = await runPlan(scenario, plan, { host: nodeHost(), hasBudget: false });
+  const plan = { ...makePlan(scenario, '1'), faults: [FAULTS[fault](node)], isEdited: true };
+  const { limits } = await runPlan(scenario, plan, { host: nodeHost() });
 
   expect(limits!.broken).toEqual(broken);
 });

@@ -14,6 +14,7 @@ import {
   playgroundSpec,
 } from '../../framework/harness/live/playground-spec.ts';
 import { RunSpecError, type RunSpec } from '../../framework/harness/pack/run-spec.ts';
+import { codeFromHere } from '../../framework/harness/regression/node-code-paths.ts';
 import { Target } from '../../framework/harness/load/node-target.ts';
 import type { JobWatch } from '../../framework/harness/load/target.ts';
 import { userFile } from '../../framework/harness/user-code/node-user-code.ts';
@@ -162,12 +163,19 @@ class CodePlayer {
       monitor: isGo ? monitor : withRunLimit(monitor),
       judging,
     });
-    const { scenarioFile, hidesSource } = this.code;
+    const { scenarioFile, packs: ownPacks, invariants, reference, hidesSource } = this.code;
     const isScenarioFile = scenarioFile !== undefined;
     return playedTarget(target, watch, {
       isScenarioFile,
       hidesSource,
-      code: { impl, specimen: bug },
+      code: codeFromHere({
+        scenarioFile,
+        packs: ownPacks,
+        invariants,
+        impl,
+        reference,
+        specimen: bug,
+      }),
     });
   }
 }

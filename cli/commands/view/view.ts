@@ -24,6 +24,11 @@ import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { recordRun, withoutRecording } from '../../../framework/harness/job/record-run.ts';
 import { showsCode } from '../../../framework/harness/job/shown-code.ts';
+import {
+  codeFromHere,
+  fromHere,
+  withFaultsPath,
+} from '../../../framework/harness/regression/node-code-paths.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { canOpenBrowser, openInBrowser } from '../../serve/open-in-browser.ts';
 import { print, printJson, warn } from '../../terminal/output.ts';
@@ -61,6 +66,8 @@ export interface ViewCommandOptions extends SubjectOptions {
 interface ViewedRun {
   readonly html: string;
   readonly report: PageReport;
+  /** True if the page has a shrunk run and its original. */
+  readonly hasOriginal: boolean;
   /** The page's title and data, if only this process can repeat the run. */
   readonly local?: { readonly title: string; readonly data: Uint8Array } | undefined;
 }
@@ -111,10 +118,12 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     const isAsSaved = drift === undefined && !isOtherCode && recorded !== undefined && !window;
     const other = async (name: string): Promise<JobReport | undefined> =>
       isAsSaved ? await otherRun(join(what, name), runs, report, options) : undefined;
+    // The saved command gives only the run that has the saved digest, and not a shrunk one.
     const withSaved = (one: JobReport): JobReport =>
-      saved ? { ...one, result: { ...one.result, repro: saved } } : one;
+      saved && one.result.digest === recorded?.digest
+        ? { ...one, result: { ...one.result, repro: saved } }
+        : one;
     const shrunk = await other(SHRUNK);
-    // The saved command shrinks its run again, but it cannot undo the work of `shrink`.
     const original = shrunk === undefined ? await other(UNSHRUNK) : withSaved(report);
     // Only the run on which the page opens is recorded, because the original may be much longer.
     const shown = await withCode(runs, withSaved(shrunk ?? report), options);
@@ -127,7 +136,7 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
   } finally {
     await runs.close();
   }
-  const outOf = (): string => options.out ?? defaultOut(page.report, file);
+  const outOf = (): string => options.out ?? defaultOut(page, file);
   return await showPage(page, outOf, options, interrupted);
 }
 
@@ -254,17 +263,27 @@ function pageOf(
   const obstacle = ownViews === undefined ? obstacleToChanges(report, remarks) : COURSE_TEST;
   const again = obstacle === undefined ? specOfPlan(registry, report.plan!) : undefined;
   const isLocal = obstacle === undefined && hasUserCode(report.plan!);
-  const data = runPage(report, views, remarks, {
+  const data = runPage(forDownload(report), views, remarks, {
     whyReadOnly: isLocal ? NEEDS_SERVER : obstacle,
     version: original && 'shrunk',
     shrinking: original && shrinkingOf(report, original, sizes),
     original:
-      original && runPage(original, views, [], { version: 'original', whyReadOnly: ONLY_SHRUNK }),
+      original &&
+      runPage(forDownload(original), views, [], { version: 'original', whyReadOnly: ONLY_SHRUNK }),
   });
   return {
     html: htmlPage(title, data, { again }),
     report,
+    hasOriginal: original !== undefined,
     local: isLocal ? { title, data } : undefined,
+  };
+}
+
+/** Keeps the user's absolute paths out of the plan that a page offers, since pages are passed on. */
+function forDownload({ plan, ...report }: PageReport): PageReport {
+  return {
+    ...report,
+    plan: plan && withFaultsPath({ ...plan, code: codeFromHere(plan.code ?? {}) }, fromHere),
   };
 }
 
@@ -301,28 +320,37 @@ function driftedPage(report: JobReport, file: string | undefined, drift: string)
     warn(drift);
     return pageOf(report, [`This is a new run with the current code: ${drift}.`]);
   }
-  const { result, plan, trace, history } = recordedRun(folder);
+  const { result, trace, history } = recordedRun(folder);
   warn(`${drift}. Showing the saved run.`);
   const remark =
     `This is the saved run, because a new run differs: ${drift}. Logs, tables, source code ` +
     'and the linearization were not saved, so they are missing.';
-  const saved = { result, plan, history, trace: trace.toColumns(), spans: [] };
+  // The page offers no plan, because that would give the new run.
+  const saved = { result, plan: undefined, history, trace: trace.toColumns(), spans: [] };
   return pageOf({ ...report, ...saved, picture: undefined, recording: undefined }, [remark]);
 }
 
 /** Returns the path of a page that the user has not named. It is always in `.faultlab/`. */
-function defaultOut({ result, plan }: JobReport, file: string | undefined): string {
-  if (file === undefined)
-    return pageOfFolder(ownFolder(runFolder(result.scenario, result.seed), plan));
-  const isSavedRun = existsSync(join(dirname(file), 'result.json'));
-  return isSavedRun ? pageOfFolder(dirname(file)) : pageNamed(basename(file, '.json'));
+function defaultOut({ report, hasOriginal }: ViewedRun, file: string | undefined): string {
+  const { result, plan } = report;
+  const name = basename(file ?? 'plan.json', '.json');
+  const folder =
+    file === undefined ? ownFolder(runFolder(result.scenario, result.seed), plan) : dirname(file);
+  if (file !== undefined && !existsSync(join(folder, 'result.json'))) return pageNamed(name);
+  // The page of one version of a run must not replace the page that has both.
+  const hasVersions = [SHRUNK, UNSHRUNK].some((one) => existsSync(join(folder, one)));
+  return pageOfFolder(folder, hasVersions && !hasOriginal ? name : undefined);
 }
 
-/** Returns `page.html` in a run's folder, unless that folder is outside `.faultlab/`. */
-function pageOfFolder(folder: string): string {
+/**
+ * Returns `page.html` in a run's folder, unless that folder is outside `.faultlab/`.
+ * @param planName the name of a plan in the folder, if the page shows only that plan
+ */
+function pageOfFolder(folder: string, planName?: string): string {
   const path = relative(OUTPUT, folder);
   const isOutside = path.split(sep)[0] === '..' || isAbsolute(path);
-  return isOutside ? pageNamed(basename(resolve(folder))) : join(folder, 'page.html');
+  if (!isOutside) return join(folder, `${planName ?? 'page'}.html`);
+  return pageNamed([basename(resolve(folder)), planName ?? []].flat().join('-'));
 }
 
 function pageNamed(name: string): string {

@@ -1,4 +1,4 @@
-import { checkBudget, PlanError } from '../../../sim/index.ts';
+import { PlanError } from '../../../sim/index.ts';
 import { describeTarget } from '../../../sim/faults/target.ts';
 import { withBug } from '../define/implementation.ts';
 import type { Plan } from '../define/plan.ts';
@@ -7,19 +7,11 @@ import { UnknownNameError, type Registry } from '../pack/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { KnownBug } from '../define/known-bug.ts';
 import { runJob, type JobReport, type Platform } from '../job/job.ts';
+import { budgetError, OVER_BUDGET } from '../run/fault-limits.ts';
 import { makePlan, type CommandOverrides } from '../run/make-plan.ts';
-import {
-  applyMoves,
-  isFaultMove,
-  isMessageMove,
-  MOVE_ID,
-  moveId,
-  withLateClients,
-} from '../pack/moves.ts';
+import { applyMoves, isFaultMove, isMessageMove, MOVE_ID, moveId } from '../pack/moves.ts';
 import { edited, RunSpecError, type Edits, type RunSpec } from '../pack/run-spec.ts';
 import { overridesOf } from '../experiment/identity.ts';
-
-const NO_LATE_CLIENTS: ReadonlyMap<string, number> = new Map();
 
 /** The outcome of running a {@link RunSpec}. */
 export interface SpecOutcome {
@@ -41,12 +33,7 @@ export interface LoadedCode {
   /** Warnings for the user that apply to every run of this code, one sentence each. */
   readonly remarks: readonly string[];
   draw(seed: string, overrides: CommandOverrides): Plan;
-  /** @param starts the start times of the clients that the user added; see `withLateClients` */
-  run(
-    plan: Plan,
-    starts: ReadonlyMap<string, number>,
-    wanted: Wanted,
-  ): Promise<SpecOutcome['report']>;
+  run(plan: Plan, wanted: Wanted): Promise<SpecOutcome['report']>;
 }
 
 /** A platform, on which the registry's own code runs, or a function that loads a user's code. */
@@ -70,10 +57,11 @@ export async function executeSpec(
   const idle = new Map<string, string>();
   const lastMove = moveId((spec.moves?.length ?? 0) - 1);
   const asDrawn = planOf(code, spec);
-  const run = async (drawn: Plan, starts = NO_LATE_CLIENTS): Promise<SpecOutcome> => {
-    const over = overBudget(scenario, drawn);
-    const report = await code.run(drawn, starts, wanted);
-    if (over !== undefined) remarks.push(over);
+  const run = async (drawn: Plan): Promise<SpecOutcome> => {
+    const isOverBudget = budgetError(scenario, drawn) !== undefined;
+    const isEdited = isOverBudget || hasChanges(spec);
+    const report = await code.run(isEdited ? { ...drawn, isEdited } : drawn, wanted);
+    if (isOverBudget) remarks.push(OVER_BUDGET);
     for (const [id, remark] of idleRemarks(drawn, spec, report)) idle.set(id, remark);
     remarks.push(...silentTimeouts(drawn, report));
     const changesMessages = spec.edits?.messages !== undefined || spec.moves?.some(isMessageMove);
@@ -95,11 +83,11 @@ export async function executeSpec(
   };
   if (spec.edits === undefined && spec.moves === undefined) return await run(asDrawn);
   const { edits = {}, moves = [] } = spec;
-  const { plan, starts, warnings } = applyMoves(edited(asDrawn, edits), moves);
+  const { plan, warnings } = applyMoves(edited(asDrawn, edits), moves);
   remarks.push(...missing(asDrawn, edits));
   for (const [id, warning] of warnings) idle.set(id, warning);
   try {
-    return await run(plan, starts);
+    return await run(plan);
   } catch (error) {
     if (!(error instanceof PlanError)) throw error;
     idle.set(
@@ -119,10 +107,10 @@ function registeredCode(registry: Registry, spec: RunSpec, platform: Platform): 
     scenario,
     remarks,
     draw: (seed, overrides) => makePlan(scenario, seed, overrides),
-    async run(plan, starts, wanted) {
+    async run(plan, wanted) {
       const isSeen = wanted === 'picture';
       const report = await runJob(
-        { scenario: withLateClients(scenario, starts), implementation, hasBudget: false },
+        { scenario, implementation },
         plan,
         { isTraced: isSeen, isPictured: isSeen },
         platform,
@@ -197,19 +185,10 @@ function missing({ faults }: Plan, { gone = [] }: Edits): string[] {
   return lost.map((id) => `The fault ${id} that you removed is no longer part of this run.`);
 }
 
-/** Returns a warning if the plan exceeds the scenario's fault budget. The plan still runs. */
-function overBudget({ budget }: Scenario, { faults, params }: Plan): string | undefined {
-  const most = budget?.(params);
-  if (most === undefined) return undefined;
-  try {
-    checkBudget(faults, most);
-    return undefined;
-  } catch {
-    return (
-      'More servers are down or damaged than this system can tolerate. Even a correct ' +
-      'implementation may stop or lose data.'
-    );
-  }
+/** Returns true if a spec changes the plan of its seed, or the options of its experiment. */
+function hasChanges({ edits = {}, moves = [], experiment, params, world }: RunSpec): boolean {
+  const hasOtherOptions = experiment !== undefined && (params ?? world) !== undefined;
+  return hasOtherOptions || moves.length > 0 || Object.values(edits).some(Boolean);
 }
 
 /** Returns warnings for the user's faults that had no effect. */

@@ -2,12 +2,13 @@ import { z } from 'zod';
 import { worldChoices } from '../define/world-choices.ts';
 import { faultAction } from '../files/fault-file.ts';
 import { experimentIdentity, messageOverride, planFormat } from '../files/plan-file.ts';
+import { MAX_MOVE_AT_MS } from '../pack/moves.ts';
 import { RunSpecError, withCurrentNames, type RunSpec } from '../pack/run-spec.ts';
 import { describeIssue } from '../define/schema-problem.ts';
 
 const choice = z.string().optional();
 
-const atMs = z.number().min(0).max(3_600_000);
+const atMs = z.number().min(0).max(MAX_MOVE_AT_MS);
 const nodes = z.array(z.string());
 
 const intent = z.object({ op: z.string() }).catchall(z.json());

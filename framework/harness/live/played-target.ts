@@ -4,7 +4,7 @@ import { recordRun, withoutRecording } from '../job/record-run.ts';
 import type { Job, JobReport } from '../job/job.ts';
 import type { JobWatch, ScenarioTarget } from '../load/target.ts';
 import type { LoadedCode } from './execute-spec.ts';
-import { MOVE_ID, withLateClients } from '../pack/moves.ts';
+import { MOVE_ID } from '../pack/moves.ts';
 
 interface PlayOptions {
   /** True if the scenario is the user's own. */
@@ -12,23 +12,22 @@ interface PlayOptions {
   /** True to leave the source code and its recorded values out of a failed run. */
   readonly hidesSource?: boolean | undefined;
   /** The description of the code in the plan of each run. */
-  readonly code?: PlanCode;
+  readonly code: PlanCode;
 }
 
 /** @param watch returns the callbacks that supervise one run */
 export function playedTarget(
   target: ScenarioTarget,
   watch: () => JobWatch,
-  { isScenarioFile, hidesSource = false, code = {} }: PlayOptions,
+  { isScenarioFile, hidesSource = false, code }: PlayOptions,
 ): LoadedCode {
   return {
     scenario: target.scenario,
     remarks: [],
     draw: (seed, overrides) => target.draw(seed, overrides),
-    run: async (drawn, starts, wanted) => {
+    run: async (drawn, wanted) => {
       const plan = isScenarioFile ? withFiniteMoves(drawn) : drawn;
-      const run = (job: Job): Promise<JobReport> =>
-        target.run({ ...job, hasBudget: false }, watch(), (own) => withLateClients(own, starts));
+      const run = (job: Job): Promise<JobReport> => target.run(job, watch());
       const isSeen = wanted === 'picture';
       const job = { from: { plan }, isTraced: isSeen, isPictured: isSeen, tracesConsole: true };
       const report = await run(job);

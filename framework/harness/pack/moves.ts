@@ -1,7 +1,6 @@
 /** The actions of a playground user, and their translation into changes of a plan. */
 import type { FaultAction, MessageOverride } from '../../../sim/index.ts';
 import type { ClientPlan, Intent, Plan } from '../define/plan.ts';
-import type { Scenario } from '../define/scenario.ts';
 
 /**
  * One action of a user, at a moment of virtual time in ms. A move changes nothing before that
@@ -96,6 +95,9 @@ export interface FaultMove {
 
 export const DEFAULT_DELAY_MS = 100;
 
+/** The latest time that a move can name. */
+export const MAX_MOVE_AT_MS = 3_600_000;
+
 /** The time that a `timeout` move skips. It is longer than any timeout that a view draws. */
 const SKIP_MS = 10_000;
 
@@ -120,8 +122,6 @@ export function isCutMove(kind: string, id: string): boolean {
 /** A plan with moves applied. */
 export interface MovedPlan {
   readonly plan: Plan;
-  /** The start time in ms of each client that a `request` move added. */
-  readonly starts: ReadonlyMap<string, number>;
   /** A sentence for each move that could not be applied, by the move's ID (see {@link moveId}). */
   readonly warnings: ReadonlyMap<string, string>;
 }
@@ -160,14 +160,13 @@ function inOrder(moves: readonly Move[]): { move: Exclude<Move, MessageMove>; i:
 export function applyMoves(plan: Plan, moves: readonly Move[]): MovedPlan {
   let faults = plan.faults;
   const clients = [...plan.clients];
-  const starts = new Map<string, number>();
   const warnings = new Map<string, string>();
   for (const { move, i } of inOrder(moves)) {
     if (move.do === 'request') {
       const client = newClient(clients, move);
       if (client === undefined)
         warnings.set(moveId(i), 'This scenario has no clients to send a request.');
-      else starts.set(clients[clients.push(client) - 1]!.id, move.atMs);
+      else clients.push({ ...client, startMs: move.atMs });
       continue;
     }
     const changed = faultsAfter(faults, move, moveId(i));
@@ -184,7 +183,7 @@ export function applyMoves(plan: Plan, moves: readonly Move[]): MovedPlan {
     overrides.set(keyOf(override), override);
   }
   const moved = { ...plan, faults, clients, overrides: [...overrides.values()] };
-  return { plan: moved, starts, warnings };
+  return { plan: moved, warnings };
 }
 
 /** Returns the faults that {@link applyMoves} gives a plan that has the `planned` faults. */
@@ -277,34 +276,6 @@ function newClient(clients: readonly ClientPlan[], move: RequestMove): ClientPla
   let number = clients.length;
   while (clients.some(({ id }) => id === `${prefix}${number}`)) number++;
   return { id: `${prefix}${number}`, settings: first?.settings ?? {}, intents: [intent] };
-}
-
-/** Returns a scenario in which the given clients sleep until their start times. */
-export function withLateClients(scenario: Scenario, starts: ReadonlyMap<string, number>): Scenario {
-  if (starts.size === 0) return scenario;
-  return {
-    ...scenario,
-    setup(t) {
-      const addClient = t.addClient.bind(t);
-      t.addClient = (id, program, options) => {
-        const atMs = starts.get(id);
-        if (atMs === undefined) return addClient(id, program, options);
-        const late: typeof program = async (env) => {
-          await env.sleep(Math.max(0, atMs - env.monotonic()));
-          await program(env);
-        };
-        addClient(id, late, { ...options, isSynchronous: false });
-      };
-      // Some scenarios run their clients on the tester's node, without calling `addClient`.
-      const record = t.record.bind(t);
-      t.record = (client, ...rest) => {
-        const waitMs = 'incarnation' in client ? 0 : (starts.get(client.id) ?? 0) - t.world.now();
-        if (waitMs <= 0) return record(client, ...rest);
-        return t.sleep(waitMs).then(() => record(client, ...rest));
-      };
-      return scenario.setup(t);
-    },
-  };
 }
 
 /** Describes a move as a command, such as `Crash s0`. */

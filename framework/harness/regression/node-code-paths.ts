@@ -106,6 +106,11 @@ export function portableCode(code: PlanCode, file: string): PlanCode {
   return mapPaths(code, (path) => portablePath(path, file));
 }
 
+/** Makes the code's paths relative to the working directory, and drops its hash. */
+export function codeFromHere(code: PlanCode): PlanCode {
+  return mapPaths(code, fromHere);
+}
+
 /** Converts the path of a plan's `--faults` file, which is stored like the paths of its code. */
 export function withFaultsPath(plan: Plan, convert: (path: string) => string): Plan {
   const { faultsFile = 'none' } = plan;

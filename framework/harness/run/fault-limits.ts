@@ -1,4 +1,5 @@
 /** Collects everything that limits the faults of the plans that are derived from a run. */
+import { checkBudget } from '../../../sim/index.ts';
 import type { AutoFaults } from '../define/auto-faults.ts';
 import { ours, type Implementation } from '../define/implementation.ts';
 import type { Plan } from '../define/plan.ts';
@@ -12,12 +13,26 @@ import type { ScenarioTester } from './scenario-tester.ts';
 export interface LimitOptions {
   /** The code under test. Default: the reference implementation. */
   readonly implementation?: Implementation | undefined;
-  /** Whether to reject a plan that exceeds the scenario's fault budget. Default: true. */
-  readonly hasBudget?: boolean | undefined;
   /** Settings that replace those of the scenario's `autoFaults`. */
   readonly autoFaults?: AutoFaults | undefined;
   /** The faults that a test gives every plan in place of the scenario's own. They are premises. */
   readonly fixedFaults?: Plan['faults'] | undefined;
+}
+
+/** The warning about an edited plan that exceeds its scenario's fault budget. */
+export const OVER_BUDGET: string =
+  'More servers are down or damaged than this system can tolerate. Even a correct ' +
+  'implementation may stop or lose data.';
+
+/** Returns the error that says how a plan exceeds its scenario's fault budget, or undefined. */
+export function budgetError({ budget }: Scenario, { faults, params }: Plan): Error | undefined {
+  const limit = budget?.(params);
+  try {
+    if (limit !== undefined) checkBudget(faults, limit);
+    return undefined;
+  } catch (error) {
+    return error as Error;
+  }
 }
 
 /** Returns the limits of a finished run, in whichever fields its scenario has stated them. */
@@ -36,7 +51,7 @@ export function faultLimitsOf(
   return {
     autoFaults: { ...scenario.autoFaults, ...options.autoFaults },
     nodes: tester.plannedNodes,
-    budget: options.hasBudget === false ? undefined : scenario.budget?.(params),
+    budget: plan.isEdited === true ? undefined : scenario.budget?.(params),
     crashes: scenario.crashLimits?.(params),
     ownCrashes: tester.faults.ownCrashes,
     broken: [...broken.map(({ id }) => id), ...undone],

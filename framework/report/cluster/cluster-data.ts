@@ -1,5 +1,5 @@
 /** Evaluates a system's cluster view on a finished run, so that a page can store the results. */
-import { Trace, type TraceColumns } from '../../../sim/index.ts';
+import { Trace, type Subject, type TraceColumns } from '../../../sim/index.ts';
 import type { ClusterState } from '../../harness/pack/cluster-state.ts';
 import type {
   ClientRequest,
@@ -34,6 +34,8 @@ export interface ClusterPanel {
   readonly caption?: string | undefined;
   readonly isForLessons?: boolean | undefined;
   readonly contents: Track;
+  /** For a log of a failed run, its content at the failure around the index that the check names. */
+  readonly atFailure?: string | undefined;
 }
 
 /** The data that the cluster view draws, precomputed for a whole run from the scenario's view. */
@@ -91,6 +93,7 @@ export function clusterData(report: JobReport, views: readonly View[]): ClusterD
   recorder.recordAll(0);
   for (let i = 0; i < trace.length;) {
     const event = report.trace.numbers.event[i]!;
+    if (event > (result.event ?? Infinity)) recorder.recordFailure(result.subject);
     const records = trace.of(event);
     i += records.length;
     const changed = state.advance(records);
@@ -100,14 +103,17 @@ export function clusterData(report: JobReport, views: readonly View[]): ClusterD
     if (isSample) recorder.recordAll(event);
     else isSampled = true;
   }
+  recorder.recordFailure(result.subject);
   const hasClients = (plan?.clients[0]?.intents.length ?? 0) > 0;
   return {
     layout: view.layout ?? 'ring',
     nodes: [...recorder.looks].map(([{ id, isClient }, looks]) => {
       return { id, isClient, group: isClient ? undefined : view.groupOf?.(id), looks };
     }),
-    panels: [...recorder.contents].map(([{ kind, title, caption, isForLessons }, contents]) => {
-      return { kind, title, caption, isForLessons, contents };
+    panels: [...recorder.contents].map(([panel, contents]) => {
+      const { kind, title, caption, isForLessons } = panel;
+      const atFailure = recorder.atFailure.get(panel);
+      return { kind, title, caption, isForLessons, contents, atFailure };
     }),
     sentences: recorder.sentences,
     background: view.background ?? [],
@@ -172,6 +178,7 @@ function sampler(length: number): (records: number) => boolean {
 class Recorder {
   readonly looks: ReadonlyMap<ReplayedNode, Track>;
   readonly contents: ReadonlyMap<Panel, Track>;
+  readonly atFailure = new Map<Panel, string | undefined>();
   readonly sentences: [number, string][] = [];
   /** The first error that each function of the cluster view threw, by the function's name. */
   readonly problems = new Map<string, string>();
@@ -206,6 +213,21 @@ class Recorder {
     }
   }
 
+  /** Records the logs around the index that a failure names. Only the first call has an effect. */
+  recordFailure(subject: Subject | undefined): void {
+    for (const panel of this.contents.keys()) {
+      if (subject === undefined || panel.kind !== 'log' || this.atFailure.has(panel)) continue;
+      const read = (): LogGrid | undefined => {
+        const grid = panel.read(this.state);
+        const [index] = [subject[grid.indexLabel ?? ''] ?? []].flat();
+        return typeof index === 'number'
+          ? trimmedLog(grid, index + MAX_LOG_COLUMNS / 2)
+          : undefined;
+      };
+      this.atFailure.set(panel, this.attempt(`the panel "${panel.title}"`, read));
+    }
+  }
+
   private recordLook(event: number, node: ReplayedNode): void {
     const look = (): NodeLook => this.view.node?.(node, this.state) ?? {};
     append(this.looks.get(node)!, event, this.attempt('node()', look));
@@ -236,11 +258,15 @@ function trimmed(kind: PanelKind, content: unknown): unknown {
     const omitted = Math.max(0, rows.length - MAX_TABLE_ROWS);
     return { columns, rows: rows.slice(0, MAX_TABLE_ROWS), omitted };
   }
-  if (kind !== 'log') return content;
-  const { rows, ...others } = content as LogGrid;
+  return kind === 'log' ? trimmedLog(content as LogGrid) : content;
+}
+
+/** Keeps the last columns of a log grid up to an index. */
+function trimmedLog({ rows, ...others }: LogGrid, maxIndex: number = Infinity): LogGrid {
   let last = -Infinity;
   for (const { cells } of rows) for (const { index } of cells) last = Math.max(last, index);
+  last = Math.min(last, maxIndex);
   const isShown = ({ index }: { readonly index: number }): boolean =>
-    index > last - MAX_LOG_COLUMNS;
+    index > last - MAX_LOG_COLUMNS && index <= last;
   return { rows: rows.map((row) => ({ ...row, cells: row.cells.filter(isShown) })), ...others };
 }

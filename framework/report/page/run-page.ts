@@ -1,5 +1,6 @@
 import type { TraceColumns } from '../../../sim/index.ts';
 import type { NumberColumns } from '../../../sim/trace/columns.ts';
+import { planText } from '../../harness/define/stored-values.ts';
 import { VERSION } from '../../harness/define/version.ts';
 import { TEST_STEPS, type MessageLabel, type View } from '../../harness/pack/view.ts';
 import { NO_RECORDING } from '../../harness/record/recording.ts';
@@ -83,11 +84,13 @@ export function runPage(
     records: trace.numbers.event.length,
     strings: trace.strings,
     remarks: [
-      ...(window ? [windowRemark(window)] : []),
-      ...remarks,
-      ...misfits,
-      ...(result.warnings ?? []),
-      ...cluster.problems,
+      ...new Set([
+        ...(window ? [windowRemark(window)] : []),
+        ...remarks,
+        ...misfits,
+        ...(result.warnings ?? []),
+        ...cluster.problems,
+      ]),
     ],
     whyReadOnly,
     explanation,
@@ -114,6 +117,7 @@ export function runPage(
       ...traceSections(trace),
       ...labelSections(labels, about.records),
       ...json,
+      plan: new TextEncoder().encode(plan && planText(plan)),
       ...(original && { [ORIGINAL]: original }),
     },
   );

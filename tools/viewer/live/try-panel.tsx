@@ -1,8 +1,9 @@
 import type { VNode } from 'preact';
 import type { FaultAction } from '../../../sim/index.ts';
+import { MAX_MOVE_AT_MS } from '../../../framework/harness/pack/moves.ts';
 import { useStore } from '../app/hooks.ts';
 import type { Session } from '../play/session.ts';
-import { withFaultTimes } from '../play/reschedule.ts';
+import { withFaultTimes, type Times } from '../play/reschedule.ts';
 import { RunSettings } from '../play/settings.tsx';
 import { MoveList } from '../play/move-list.tsx';
 
@@ -53,6 +54,15 @@ function Faults({ session }: Props): VNode {
   );
 }
 
+/** Says why a fault cannot have some times. Returns undefined if it can. */
+function problemOf({ atMs, untilMs }: Times): string | undefined {
+  if (!(atMs >= 0)) return 'A fault must start at 0 ms or later.';
+  if (untilMs !== undefined && untilMs <= atMs)
+    return `A fault must end after it starts, but ${untilMs} ms is not after ${atMs} ms.`;
+  if ((untilMs ?? atMs) > MAX_MOVE_AT_MS) return `A time can be at most ${MAX_MOVE_AT_MS} ms.`;
+  return undefined;
+}
+
 /** A fault with inputs for its times, so that it can be moved without a pointer. */
 function FaultRow({ session, fault }: Props & { readonly fault: FaultAction }): VNode {
   // A planned fault that matched no node never started, so it may be missing from the trace.
@@ -70,9 +80,11 @@ function FaultRow({ session, fault }: Props & { readonly fault: FaultAction }): 
       value={fault[name] === undefined ? '' : Number(fault[name].toFixed(1))}
       onChange={({ currentTarget: { valueAsNumber } }) => {
         const hasNoEnd = name === 'untilMs' && Number.isNaN(valueAsNumber);
-        if (!(valueAsNumber >= 0) && !hasNoEnd) return;
-        const change = { [name]: hasNoEnd ? undefined : Math.round(valueAsNumber * 1e3) / 1e3 };
-        const spec = withFaultTimes(session.state, id, { atMs, untilMs, ...change });
+        const ms = hasNoEnd ? undefined : Math.round(valueAsNumber * 1e3) / 1e3;
+        const times = { atMs, untilMs, [name]: ms };
+        const problem = problemOf(times);
+        if (problem !== undefined) return session.store.set({ notices: [problem] });
+        const spec = withFaultTimes(session.state, id, times);
         void session.change(spec, session.activityWith(spec), 'move');
       }}
     />

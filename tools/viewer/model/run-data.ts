@@ -22,6 +22,8 @@ export class RunData {
   readonly revealed: RunParts['revealed'];
   readonly cluster: RunParts['cluster'];
   readonly recording: RunParts['recording'];
+  /** The content of a plan file that repeats the run. Empty if no plan does. */
+  readonly plan: Uint8Array;
   /** The number of records in the trace. */
   readonly length: number;
   readonly event: Uint32Array;
@@ -88,6 +90,7 @@ export class RunData {
     this.revealed = partOf(file, 'revealed');
     this.cluster = partOf(file, 'cluster');
     this.recording = partOf(file, 'recording');
+    this.plan = file.section('plan');
   }
 
   /** The time at which the run ended, in µs. */

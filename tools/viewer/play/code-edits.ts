@@ -31,7 +31,7 @@ async function repeat(session: Session): Promise<void> {
   const [before, { spec, activity }] = [result(), session.state];
   session.forgetSystem();
   session.store.set({ seeds: [] });
-  if ((await session.show(spec, activity)) === undefined) return;
+  if (!(await session.show(spec, activity))) return;
   const { sameUntilUs = 0 } = session.state;
   const [failureBefore, failureAfter] = [failureOf(before), failureOf(result())];
   session.store.set({ edit: { sameUntilUs, failureBefore, failureAfter }, sameUntilUs: undefined });

@@ -26,7 +26,7 @@ const MAX_SETUP_SECONDS = 4;
 
 /** Starts a lesson, a challenge or an unguided session with `spec`, and clears the undo history. */
 export async function begin(session: Session, spec: RunSpec, activity: Activity): Promise<boolean> {
-  if ((await session.show(spec, activity)) === undefined) return false;
+  if (!(await session.show(spec, activity))) return false;
   session.store.set({ undoStack: [], sameUntilUs: undefined });
   return true;
 }

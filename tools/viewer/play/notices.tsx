@@ -5,7 +5,7 @@ import { Notice } from '../parts/notice.tsx';
 import { clockText } from '../time/clock-text.ts';
 import type { Session } from './session.ts';
 
-/** The comparison with the previous run covers the toolbar, so it disappears after this time. */
+/** The comparison with the previous run disappears after this time. */
 const COMPARISON_MS = 5000;
 
 /** Shows warnings about the user's last action, and a button that stops a slow simulation. */

@@ -80,19 +80,31 @@ export class Router {
     }
   }
 
-  /** Returns the URL of the current state. */
-  async url(): Promise<string> {
+  /** Returns a URL that opens the run on screen, at the current moment. */
+  async link(): Promise<string> {
+    const { activity, system } = this.session.state;
+    // The solution opens outside of its challenge, so that it does not count as the receiver's.
+    const isSolution = activity.kind === 'challenge' && activity.showsSolution === true;
+    return this.urlOf(
+      isSolution
+        ? { system: system?.name, run: await this.encodedRun() }
+        : await this.placeAddress(),
+    );
+  }
+
+  private urlOf(place: Address): string {
     const { player, state } = this.session;
     const isAsking = state.activity.kind === 'lesson' && state.activity.phase !== 'done';
     const t = isAsking ? undefined : String(Math.floor(player.cursorUs + 1e-3) / 1000);
     const isUsual = player.state.view === (this.session.config.recorded ? 'timeline' : 'cluster');
     const view = isUsual ? undefined : player.state.view;
-    return new URL(formatAddress({ ...(await this.placeAddress()), t, view }), location.href).href;
+    return new URL(formatAddress({ ...place, t, view }), location.href).href;
   }
 
   private async write(): Promise<void> {
     const { state } = this.session;
-    const [place, url] = [formatAddress(await this.placeAddress()), await this.url()];
+    const address = await this.placeAddress();
+    const [place, url] = [formatAddress(address), this.urlOf(address)];
     if (this.opening > 0 || state.isBusy || state !== this.session.state) return;
     // Replace the history entry when embedded in a frame, because new entries would take over the
     // Back button of the surrounding page.
@@ -106,8 +118,7 @@ export class Router {
    * the encoded run only if the user has changed it.
    */
   private async placeAddress(): Promise<Address> {
-    const { state, player } = this.session;
-    const { activity, spec, system } = state;
+    const { activity, spec, system } = this.session.state;
     const { recorded } = this.session.config;
     let address: Address = recorded === undefined ? { system: system?.name } : {};
     let implied = recorded?.wish ?? system?.playground;
@@ -125,14 +136,19 @@ export class Router {
       implied = activity.showsSolution ? spec : attemptSpec(activity.lesson.challenge!, []);
     }
     if (implied !== undefined && isSameSpec(spec, implied)) return address;
-    return { ...address, run: await encodeRun(spec, player.app.model.data.about.result.digest) };
+    return { ...address, run: await this.encodedRun() };
+  }
+
+  private encodedRun(): Promise<string> {
+    const { state, player } = this.session;
+    return encodeRun(state.spec, player.app.model.data.about.result.digest);
   }
 
   private async openDefault(): Promise<void> {
     const { session } = this;
     const { recorded, system, systems, start } = session.config;
     if (recorded === undefined) await openSystem(session, system ?? systems[0]!.name, start);
-    else await begin(session, recorded.wish, FREE_PLAY);
+    else if (!session.showsRecording) await begin(session, recorded.wish, FREE_PLAY);
   }
 
   /** Opens the lesson, run, bug or system that `address` names. Returns false if none opened. */

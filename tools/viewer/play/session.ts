@@ -97,15 +97,22 @@ interface LoadedSystem {
   info?: SystemInfo;
 }
 
+/** A run that is ready to be shown. */
+interface ShownRun extends Pick<RunReply, 'spec' | 'faults' | 'warnings' | 'notes'> {
+  readonly model: RunModel;
+}
+
 type Purpose = 'preview' | 'move';
 
-const STOPPED = { kind: 'error', message: 'The run was stopped.' } as const;
+const STOPPED: ErrorReply = { kind: 'error', message: 'The run was stopped.' };
 
 /** Computes the runs that the user asks for, and shows them in a {@link Player}. */
 export class Session {
   readonly store: Store<SessionState>;
   readonly config: PlaygroundConfig;
   private readonly firstView: ViewName;
+  /** The run that is embedded in the page. Simulating it again would lose its source and labels. */
+  private recording: ShownRun | undefined;
   private shown: Player | undefined = undefined;
   private loaded: LoadedSystem | undefined = undefined;
   /**
@@ -117,6 +124,8 @@ export class Session {
   private requests = 0;
   /** The last request that the user stopped. It may still be waiting for its system to load. */
   private stoppedRequest = 0;
+  /** The request whose run is on screen. */
+  private shownRequest = 0;
 
   /**
    * @param recorded the run that is embedded in the page, if any; it is shown without simulating
@@ -126,6 +135,7 @@ export class Session {
     this.config = config;
     this.firstView = recorded === undefined ? 'cluster' : 'timeline';
     if (recorded !== undefined) {
+      this.recording = { spec, faults, model: recorded, warnings: [] };
       this.shown = new Player(recorded, this.firstView);
       this.settled = { data: recorded.data, spec };
     }
@@ -171,6 +181,10 @@ export class Session {
     return userMovesOf(this.state.spec, this.state.activity);
   }
 
+  get showsRecording(): boolean {
+    return this.recording !== undefined && this.recording.model === this.shown?.app.model;
+  }
+
   get canUndo(): boolean {
     return this.state.undoStack.length > 0 || this.userMoves.length > 0;
   }
@@ -198,6 +212,7 @@ export class Session {
   forgetSystem(): void {
     this.loaded?.runner.close();
     this.loaded = undefined;
+    this.recording = undefined;
   }
 
   /** Loads the system that defines a scenario. */
@@ -215,28 +230,30 @@ export class Session {
    * screen and the error is shown.
    * @param purpose `preview` for the intermediate runs that are computed while the user drags a
    *   fault, and `move` for a run with one more move, which is rejected if that move has no effect
-   * @returns undefined after an error, or if a newer request has replaced this one
+   * @returns false after an error, or if a newer request has replaced this one
    */
-  async show(spec: RunSpec, activity: Activity, purpose?: Purpose): Promise<RunReply | undefined> {
+  async show(spec: RunSpec, activity: Activity, purpose?: Purpose): Promise<boolean> {
     const request = ++this.requests;
     this.store.set({ isBusy: true, aim: undefined });
     const system = await this.loadSystemOf(spec.scenario);
-    const isStep = activity.kind === 'lesson' && purpose === undefined;
-    const run = (): ReturnType<RunCache['get']> =>
-      isStep ? this.loaded!.cache.get(spec) : this.loaded!.runner.request({ kind: 'run', spec });
-    const reply = request === this.stoppedRequest ? STOPPED : system && (await run());
+    const reply =
+      request === this.stoppedRequest
+        ? STOPPED
+        : system && (await this.run(spec, activity, purpose));
     // Ignore an outdated reply, unless it is a preview. Showing outdated previews keeps the diagram
     // updating while the user drags a fault.
-    if (request !== this.requests && purpose !== 'preview') return undefined;
+    if (request !== this.requests && (purpose !== 'preview' || request < this.shownRequest))
+      return false;
     const isBusy = request !== this.requests;
-    const problem = reply && problemOf(reply, purpose);
-    if (reply?.kind !== 'run' || problem !== undefined) {
-      const isInCode = reply?.kind === 'error' && 'isInCode' in reply && reply.isInCode === true;
-      const report = isInCode ? { codeError: problem } : { notices: [problem!] };
-      this.store.set({ isBusy, ...(problem !== undefined && report) });
-      return undefined;
+    if (reply === undefined || 'message' in reply) {
+      const report = reply?.isInCode
+        ? { codeError: reply.message }
+        : reply && { notices: [reply.message] };
+      this.store.set({ isBusy, ...report });
+      return false;
     }
-    const sameUntilUs = this.display(reply, modelOf(reply), purpose === 'preview');
+    this.shownRequest = request;
+    const sameUntilUs = this.display(reply.spec, reply.model, purpose === 'preview');
     const step = activity.kind === 'lesson' ? activity.lesson.steps[activity.step] : undefined;
     this.player.store.set({
       names: this.namesFor(activity, spec, system!),
@@ -258,7 +275,24 @@ export class Session {
       isBusy,
     });
     if (activity.kind === 'challenge') void this.grade(request);
-    return reply;
+    return true;
+  }
+
+  /** Returns the page's recording if `spec` describes it, and otherwise simulates the run. */
+  private async run(
+    spec: RunSpec,
+    activity: Activity,
+    purpose: Purpose | undefined,
+  ): Promise<ShownRun | ErrorReply | undefined> {
+    if (this.recording !== undefined && isSameSpec(spec, this.recording.spec))
+      return this.recording;
+    const { cache, runner } = this.loaded!;
+    const isStep = activity.kind === 'lesson' && purpose === undefined;
+    const reply = await (isStep ? cache.get(spec) : runner.request({ kind: 'run', spec }));
+    if (reply?.kind !== 'run') return reply;
+    if (purpose === 'move' && reply.lastMoveProblem !== undefined)
+      return { kind: 'error', message: `This move was not made. ${reply.lastMoveProblem}` };
+    return { ...reply, model: modelOf(reply) };
   }
 
   /** Starts to compute the run of a lesson step that the user is likely to open next. */
@@ -280,7 +314,7 @@ export class Session {
     const sameUntilUs = model.data.endUs > current.endUs ? sameUntil(current, model.data) : 0;
     if (sameUntilUs <= player.cursorUs) return sameUntilUs;
     const { position, isPlaying } = player.state;
-    this.display(reply, model, false);
+    this.display(reply.spec, model, false);
     this.store.set({ spec: reply.spec, faults: reply.faults });
     if (player.state.view === 'cluster') player.seek(position);
     if (isPlaying) player.play();
@@ -299,7 +333,7 @@ export class Session {
       activity: this.state.activity,
       cursorUs: this.player.cursorUs,
     };
-    if ((await this.show(spec, activity, purpose)) === undefined) return false;
+    if (!(await this.show(spec, activity, purpose))) return false;
     this.store.set({ undoStack: [...this.state.undoStack, snapshot] });
     return true;
   }
@@ -346,7 +380,7 @@ export class Session {
       activity: this.activityWith(shorter),
       cursorUs: this.player.cursorUs,
     };
-    if ((await this.show(earlier.spec, earlier.activity)) === undefined) return;
+    if (!(await this.show(earlier.spec, earlier.activity))) return;
     this.store.set({ undoStack: undoStack.slice(0, -1) });
     this.player.seekTime(earlier.cursorUs);
   }
@@ -421,10 +455,12 @@ export class Session {
   }
 
   /** Puts a run on screen, and returns the time up to which it equals the previous run. */
-  private display({ spec }: RunReply, model: RunModel, isPreview: boolean): number | undefined {
+  private display(spec: RunSpec, model: RunModel, isPreview: boolean): number | undefined {
     const { settled } = this;
     const isRelated = settled?.spec.scenario === spec.scenario && settled.spec.seed === spec.seed;
-    const untilUs = isRelated ? sameUntil(settled.data, model.data) : undefined;
+    // The recording opens as it did at first, on the code that explains its failure.
+    const isContinued = isRelated && model !== this.recording?.model;
+    const untilUs = isContinued ? sameUntil(settled.data, model.data) : undefined;
     if (this.shown === undefined) this.shown = new Player(model, this.firstView);
     else this.shown.replace(model, untilUs);
     if (!isPreview) this.settled = { data: model.data, spec };
@@ -448,13 +484,6 @@ export class Session {
       saveProgress(lesson.name, { isSolved: true });
     this.store.set({ activity: { ...activity, outcome, reached: milestones?.reached } });
   }
-}
-
-/** Returns the reason not to show a reply of the worker, or undefined if there is none. */
-function problemOf(reply: RunReply | ErrorReply, purpose: Purpose | undefined): string | undefined {
-  if (reply.kind === 'error') return reply.message;
-  if (purpose !== 'move' || reply.lastMoveProblem === undefined) return undefined;
-  return `This move was not made. ${reply.lastMoveProblem}`;
 }
 
 function modelOf({ page }: RunReply): RunModel {

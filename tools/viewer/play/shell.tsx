@@ -7,8 +7,6 @@ interface ShellProps {
   readonly bar: ComponentChildren;
   readonly cluster: ComponentChildren;
   readonly timeline: ComponentChildren;
-  /** Content that floats above the page, in both the cluster view and the timeline. */
-  readonly overlay?: ComponentChildren;
 }
 
 /** Fills the page with a top bar and the view that the user has chosen. */
@@ -17,7 +15,7 @@ export function showShell(root: Element, props: ShellProps): void {
   render(<Shell {...props} />, root);
 }
 
-function Shell({ player, bar, cluster, timeline, overlay }: ShellProps): VNode {
+function Shell({ player, bar, cluster, timeline }: ShellProps): VNode {
   const { view } = useStore(player.store, 'view');
   // The project's website embeds the playground in an iframe, where there is less room.
   const isEmbedded = window.parent !== window;
@@ -25,7 +23,6 @@ function Shell({ player, bar, cluster, timeline, overlay }: ShellProps): VNode {
     <div class={`shell shows-${view}${isEmbedded ? ' embedded' : ''}`}>
       {bar}
       {view === 'cluster' ? cluster : timeline}
-      {overlay}
     </div>
   );
 }

@@ -44,7 +44,9 @@ export async function showPlayground(
     player,
     bar: (
       <>
-        <TopBar player={player} live={{ session, router }} />
+        <TopBar player={player} live={{ session, router }}>
+          <Notices session={session} />
+        </TopBar>
         <CodeStatus session={session} />
       </>
     ),
@@ -55,7 +57,6 @@ export async function showPlayground(
       ) : (
         <LazyTimeline session={session} />
       ),
-    overlay: <Notices session={session} />,
   });
   // A run that is embedded in the page is shown without the simulator. Load the simulator now,
   // unless it is already loaded.

@@ -26,10 +26,13 @@ export function showRun(root: Element, file: PageFile): void {
   });
   showShell(root, {
     player,
-    bar: <TopBar player={player} live={undefined} />,
+    bar: (
+      <TopBar player={player} live={undefined}>
+        <Explanation store={notice} />
+      </TopBar>
+    ),
     cluster: <ClusterPage player={player} session={undefined} onPick={explain} />,
     timeline: <Page app={player.app} parts={parts} />,
-    overlay: <Explanation store={notice} />,
   });
 }
 

@@ -1,9 +1,10 @@
-import type { VNode } from 'preact';
+import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { byTopic } from '../../../framework/report/page/playground-config.ts';
 import { useStore } from '../app/hooks.ts';
 import { isTyping } from '../app/keys.ts';
 import type { Player } from '../cluster/player.ts';
+import { PlanDownload } from '../parts/plan-download.tsx';
 import { LessonList } from './lesson-list.tsx';
 import { openSystem } from './lessons.ts';
 import { Popover } from './popover.tsx';
@@ -20,13 +21,15 @@ export interface LiveParts {
 interface BarProps {
   readonly player: Player;
   readonly live: LiveParts | undefined;
+  /** The page's notices. They take the bar's free space, where they cover no control. */
+  readonly children: ComponentChildren;
 }
 
 /**
  * The page's top bar. It shows the current system and lesson, the switch between the cluster view
  * and the timeline, and the Undo and Share buttons.
  */
-export function TopBar({ player, live }: BarProps): VNode {
+export function TopBar({ player, live, children }: BarProps): VNode {
   const { view } = useStore(player.store, 'view', 'revision');
   const { result, bug } = player.app.model.data.about;
   const local = live?.session.config.local;
@@ -56,7 +59,7 @@ export function TopBar({ player, live }: BarProps): VNode {
           {local.name}
         </span>
       )}
-      <span class="spring" />
+      {children}
       {live !== undefined && <UndoButton session={live.session} />}
       <div class="segments" role="group" aria-label="View">
         <button
@@ -74,7 +77,7 @@ export function TopBar({ player, live }: BarProps): VNode {
           Timeline
         </button>
       </div>
-      {live !== undefined && local === undefined && <ShareButton router={live.router} />}
+      {live !== undefined && local === undefined && <ShareButton {...live} />}
       {live !== undefined && <PresentButton session={live.session} />}
     </nav>
   );
@@ -188,10 +191,10 @@ interface Shared {
   readonly isCopied: boolean;
 }
 
-function ShareButton({ router }: { readonly router: Router }): VNode {
+function ShareButton({ router, session }: LiveParts): VNode {
   const [shared, setShared] = useState<Shared | undefined>(undefined);
   const share = async (anchor: Element): Promise<void> => {
-    const url = await router.url();
+    const url = await router.link();
     try {
       await navigator.clipboard.writeText(url);
       setShared({ anchor, url, isCopied: true });
@@ -208,7 +211,7 @@ function ShareButton({ router }: { readonly router: Router }): VNode {
         <Popover label="Share" anchor={shared.anchor} close={() => setShared(undefined)}>
           <p>
             <b>{shared.isCopied ? 'Link copied.' : 'Copy this link.'}</b> It opens this run at this
-            moment.
+            moment{isOnlyHere() && ', but only on this computer'}.
           </p>
           <input
             class="share-link"
@@ -217,8 +220,13 @@ function ShareButton({ router }: { readonly router: Router }): VNode {
             value={shared.url}
             onFocus={({ currentTarget }) => currentTarget.select()}
           />
+          <PlanDownload data={session.player.app.model.data} />
         </Popover>
       )}
     </>
   );
+}
+
+function isOnlyHere(): boolean {
+  return ['', 'localhost', '127.0.0.1', '[::1]'].includes(location.hostname);
 }

@@ -25,12 +25,17 @@ export function FailedState({ app }: { readonly app: RunApp }): VNode | null {
   const { data, focus, failure, violation = data.length - 1 } = model;
   const scene = useMemo(() => new Scene(model), [model]);
   if (focus === undefined || failure === undefined) return null;
-  const panels = scene.cluster.panels.flatMap(({ kind, title, contents, isForLessons }) => {
-    const content = scene.valueAfter<Partial<LogGrid>>(contents, violation);
-    if (content === undefined || content.note !== undefined || isForLessons === true) return [];
-    const indexes = focus.data.filter(([name]) => name === content.indexLabel);
-    return [{ kind, title, content, indexes: indexes.map(([, index]) => Number(index)) }];
-  });
+  const panels = scene.cluster.panels.flatMap(
+    ({ kind, title, contents, atFailure, isForLessons }) => {
+      const content =
+        atFailure === undefined
+          ? scene.valueAfter<Partial<LogGrid>>(contents, violation)
+          : (JSON.parse(atFailure) as LogGrid);
+      if (content === undefined || content.note !== undefined || isForLessons === true) return [];
+      const indexes = focus.data.filter(([name]) => name === content.indexLabel);
+      return [{ kind, title, content, indexes: indexes.map(([, index]) => Number(index)) }];
+    },
+  );
   const logs = panels.find(({ indexes }) => indexes.length > 0);
   const isExplained =
     failure.operations.size > 0 ||

@@ -178,8 +178,13 @@ const calls = {
           scenarios: [(await loadTarget(code)).scenario],
           specimens: [],
         };
+    // These paths are those of an exported project.
+    const { impl, reference, scenario: scenarioFile } = code.spec;
     const reply = await handleRequest(new Registry([pack]), request, async () =>
-      playedTarget(await loadTarget(code), () => watch, { isScenarioFile: lab === undefined }),
+      playedTarget(await loadTarget(code), () => watch, {
+        isScenarioFile: lab === undefined,
+        code: lab ? { impl, reference } : { scenarioFile },
+      }),
     );
     if (reply.kind !== 'system') return reply;
     return {

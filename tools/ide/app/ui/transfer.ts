@@ -1,15 +1,11 @@
 /** Moves work into and out of the page: a project as a zip, and a failure as one JSON file. */
 import type { SentFailure } from '../../../../framework/harness/files/sent-failure-file.ts';
+import { download } from '../../../viewer/parts/download.ts';
 import { EXERCISE, EXERCISE_SCENARIO, type Files } from '../../page-data.ts';
 import type { Ide } from './ide.ts';
 import { describedRun, inputsOf, isFullLab, ownFilesOf, type ShownRun } from './state.ts';
 
 const MAX_FAILURE_BYTES = 20e6;
-
-function download(file: File): void {
-  const link = { href: URL.createObjectURL(file), download: file.name };
-  Object.assign(document.createElement('a'), link).click();
-}
 
 /** Returns true, and says so, if the page shows a received failure instead of the student's work. */
 function rejectIfReceived(ide: Ide, action: string): boolean {

@@ -17,13 +17,17 @@ interface Grid {
   readonly rowStep: number;
   readonly fontPx: number;
   readonly xOf: (index: number) => number;
-  /** True if the oldest entries are omitted. */
+  /** True if some entries are omitted. */
   readonly isAbridged: boolean;
 }
 
-/** Lays out the grid of log entries. If the logs are too long to fit, the oldest are omitted. */
+/**
+ * Lays out the grid of log entries. If the logs are too long to fit, it shows their ends, or the
+ * entries around the first highlighted index if that is earlier.
+ */
 function gridOf({
   content: { rows, indexLabel = '' },
+  highlights,
   width,
   isCompact,
   named,
@@ -36,8 +40,10 @@ function gridOf({
   const snapshots = rows.map(({ snapshot = 0 }) => snapshot).filter((index) => index > 0);
   const indexes = [...cells.map(({ index }) => index), ...snapshots];
   const last = Math.max(0, ...indexes);
-  const first = Math.max(Math.min(last + 1, ...indexes), last + 1 - room);
-  const count = Math.max(Math.min(MIN_COLUMNS, room), last - first + 1);
+  const marked = Math.min(...highlights.flatMap((one) => one.indexes ?? []));
+  const start = marked > last - room ? last + 1 - room : marked - Math.floor((room - 1) / 2);
+  const first = Math.max(Math.min(last + 1, ...indexes), start);
+  const count = Math.min(room, Math.max(MIN_COLUMNS, last - first + 1));
   const step = Math.min(Math.max(64, minStep + 24), (width - left - 4) / count);
   return {
     columns: Array.from({ length: count }, (_, i) => first + i),
@@ -48,7 +54,7 @@ function gridOf({
       ...cells.map(({ text }) => (step - GAP - 9) / textWidth(text, 1)),
     ),
     xOf: (index) => left + (index - first) * step,
-    isAbridged: indexes.some((index) => index < first),
+    isAbridged: indexes.some((index) => index < first || index >= first + count),
   };
 }
 

@@ -1,0 +1,171 @@
+/** Tests that a page keeps the run that it shows, and hands that run to a terminal or a link. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Page } from 'playwright-core';
+import { expect, test } from 'vitest';
+import { run, SHRINKING } from '../../cli/testing/built-command.ts';
+import { encodeRun } from './play/address.ts';
+import { folderWith, serve } from './testing/node-own-code.ts';
+import { describePages } from './testing/node-pages.ts';
+import {
+  clickButton,
+  downloadFile,
+  sharedFragment,
+  usePlayground,
+  waitForText,
+} from './testing/node-playground.ts';
+
+const STALE_READ =
+  'sweep kvraft --bug K11 --partition leader@1s..3s --time 3s --servers 3 --clients 2 --rate 10';
+
+async function faultlab(cwd: string, line: string): Promise<string> {
+  const { out, err } = await run(line.replace('npx faultlab ', ''), { cwd, env: SHRINKING });
+  return out + err;
+}
+
+async function openTab(page: Page, name: string): Promise<void> {
+  await page.locator('header').waitFor();
+  if (await page.getByRole('button', { name: 'More controls' }).isVisible())
+    await clickButton(page, 'More controls');
+  await page.getByRole('tab', { name, exact: true }).click();
+}
+
+async function digestOf(page: Page): Promise<string> {
+  await openTab(page, 'Run');
+  return /digest\s+(\w{16})/.exec(await page.getByRole('tabpanel').innerText())![1]!;
+}
+
+/** Downloads the plan, and checks that each of the page's commands prints the page's digest. */
+async function expectRepeatable(page: Page, cwd: string): Promise<string> {
+  const digest = await digestOf(page);
+  expect(readFileSync(await downloadFile(page, 'Download the plan', cwd), 'utf8')).not.toContain(
+    cwd,
+  );
+  const commands = await page.locator('.details pre').allInnerTexts();
+  const outputs = await Promise.all(commands.map((command) => faultlab(cwd, command)));
+  for (const output of outputs) expect(output).toContain(`digest ${digest}`);
+  return outputs.at(-1)!;
+}
+
+async function setTime(page: Page, label: RegExp, ms: string): Promise<void> {
+  await openTab(page, 'Try');
+  await page.getByLabel(label).first().fill(ms);
+  await page.keyboard.press('Tab');
+}
+
+describePages('a run on a page', (pages) => {
+  const openPlayground = usePlayground(pages);
+  /** Writes a page with `view`, and opens it. */
+  const view = async (cwd: string, command: string = 'view'): Promise<Page> => {
+    const { file } = JSON.parse(await faultlab(cwd, `${command} --json`)) as { file: string };
+    return await pages.open(join(cwd, file));
+  };
+
+  test('a moved fault changes the header and the plan, and Undo restores the page', async () => {
+    const cwd = folderWith('LICENSE');
+    await faultlab(cwd, `${STALE_READ} --bail --jobs 1`);
+    const page = await view(cwd);
+    const contentOf = async (): Promise<string[]> => {
+      await openTab(page, 'Story');
+      const story = await page.locator('h1, #violation').allInnerTexts();
+      await openTab(page, 'Run');
+      return [...story, await page.getByRole('tabpanel').innerText()];
+    };
+    const recorded = await contentOf();
+    expect(recorded[0]).toMatch(/--partition.*shrunk/);
+    await expectRepeatable(page, cwd);
+
+    await setTime(page, /^End of/, '1');
+    await waitForText(page, '.notices', /^A fault must end after it starts, but 1 ms is not/);
+    await setTime(page, /^Start of/, '-5');
+    await waitForText(page, '.notices', 'A fault must start at 0 ms or later.');
+    await setTime(page, /^Start of/, '5');
+    await waitForText(page, 'h1', 'kvraft (edited) seed');
+    expect(await expectRepeatable(page, cwd)).not.toContain('--partition');
+
+    await clickButton(page, 'Undo');
+    await waitForText(page, 'h1', 'shrunk');
+    expect(await contentOf()).toEqual(recorded);
+    await page.keyboard.press('[');
+    await page.waitForURL(/#t=[\d.]+$/);
+    await page.reload();
+    expect(await contentOf()).toEqual(recorded);
+  });
+
+  test("a user's code keeps its source, and its original has a page of its own", async () => {
+    const cwd = folderWith('examples/raft-async.ts');
+    const file = join(cwd, 'raft-async.ts');
+    writeFileSync(file, readFileSync(file, 'utf8').replace(' && isUpToDate;', ';'));
+    await faultlab(cwd, 'sweep raft/chaos-3 --impl raft-async.ts --bail --jobs 1');
+    const page = await view(cwd);
+    const shrunk = page.url().split('#')[0]!;
+    await page.getByRole('link', { name: 'Show the original run' }).click();
+    await page.getByRole('link', { name: 'Show the shrunk run' }).waitFor();
+    const [command] = /npx faultlab view \S+\.json/.exec(await page.locator('body').innerText())!;
+    expect((await view(cwd, command)).url()).not.toContain(shrunk);
+
+    await pages.open(await serve(['view', '--serve'], cwd));
+    await page.keyboard.press('[');
+    await page.waitForURL(/#t=/);
+    await page.reload();
+    await waitForText(page, 'h1', 'shrunk');
+    await page.locator('.source').waitFor();
+    await setTime(page, /^Start of/, '5');
+    await page.getByRole('button', { name: 'Undo' }).waitFor();
+    await expectRepeatable(page, cwd);
+  });
+
+  test('the logs of a long run show the entries at the index that has failed', async () => {
+    const page = await view(folderWith('LICENSE'), 'view raft/chaos-3 --seed 1 --bug R11');
+    const [, index] = /at index (\d+)/.exec(await page.locator('#violation').innerText())!;
+    const logs = page.locator('.failed-state svg');
+    await logs.waitFor();
+
+    expect(await logs.locator('.axis-label').allTextContents()).toContain(index);
+    expect(await logs.locator('.log-row').first().locator('.vacant').count()).toBe(0);
+  });
+
+  test('a request, and more damage than the system tolerates, reach the terminal', async () => {
+    const wipe = { id: 'wipe', kind: 'crash', node: 'server', atMs: 900, untilMs: 950, wipe: true };
+    const moves = [{ do: 'request', atMs: 700 }];
+    const spec = { scenario: 'kv/chaos', seed: '1', edits: { faults: [wipe] }, moves };
+    const page = await openPlayground(`view=timeline&run=${await encodeRun(spec, '')}`);
+
+    expect(await expectRepeatable(page, folderWith('LICENSE'))).toContain('More servers are down');
+  });
+
+  test("a challenge's solution can be shared", async () => {
+    const page = await openPlayground('challenge=figure-8');
+    const hint = page.getByRole('button', { name: 'Hint', exact: true });
+    await hint.waitFor();
+    // oxlint-disable-next-line no-await-in-loop -- each click reveals the next hint
+    while (await hint.isVisible()) await hint.click();
+    await clickButton(page, 'Play the solution');
+    await waitForText(page, '.guide', 'The solution');
+    await page.locator('.moves').waitFor();
+    const fragment = await sharedFragment(page);
+    await clickButton(page, 'Timeline');
+    const digest = await digestOf(page);
+
+    await openPlayground(fragment);
+    await clickButton(page, 'Timeline');
+    expect(await digestOf(page)).toBe(digest);
+  });
+
+  test.each([1280, 390])('a notice covers no control at %i px', async (width) => {
+    const page = await openPlayground('bug=R13&view=timeline&first=1&second=2', { width });
+    await waitForText(page, '.notices', 'second');
+    const covered = await page.evaluate(() => {
+      const notices = document.querySelector('.notices')!.getBoundingClientRect();
+      return [...document.querySelectorAll(':is(button, a):not(.notices *, .moment)')]
+        .filter((control) => {
+          const { left, right, top, bottom } = control.getBoundingClientRect();
+          const isBeside = right <= notices.left || left >= notices.right;
+          return !isBeside && bottom > notices.top && top < notices.bottom;
+        })
+        .map(({ textContent }) => textContent);
+    });
+
+    expect(covered).toEqual([]);
+  });
+});
