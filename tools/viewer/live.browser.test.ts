@@ -80,9 +80,11 @@ describePages('the timeline of a run that can be changed', (pages) => {
     await says(page, '.notices', 'The run is unchanged until');
     const start = page.getByLabel('Start of crash s0, in ms');
     const before = await start.inputValue();
-    await page.mouse.move(x + width * 0.82, y + 58);
+    // Two notices make the top bar higher.
+    const barY = (await canvas.boundingBox())!.y + 58;
+    await page.mouse.move(x + width * 0.82, barY);
     await page.mouse.down();
-    await page.mouse.move(x + width * 0.6, y + 58, { steps: 5 });
+    await page.mouse.move(x + width * 0.6, barY, { steps: 5 });
     await page.mouse.up();
     await expect.poll(() => start.inputValue()).not.toBe(before);
     const listed = async (): Promise<string> =>

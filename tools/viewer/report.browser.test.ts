@@ -30,10 +30,10 @@ describePages('the page of a failure', (pages) => {
   const commandOf = async (page: Page): Promise<string> => {
     await page.getByRole('button', { name: 'More controls' }).click();
     await page.getByRole('tab', { name: 'Run', exact: true }).click();
-    return await page.locator('.details pre').innerText();
+    return await page.locator('.details > pre').innerText();
   };
 
-  test("has the report's command and sentences, and the user's invariant", async () => {
+  test("has the shrunk run's command, the report's sentences, and the user's invariant", async () => {
     const cwd = folderWith('LICENSE');
     writeFileSync(join(cwd, 'lag.ts'), LAG);
     const options = '--servers 3 --partition leader@1s..3s --time 4s --rate 20 --invariants lag.ts';
@@ -49,7 +49,7 @@ describePages('the page of a failure', (pages) => {
     const source = await page.locator('.source').innerText();
     expect(source).toMatch(/^lag\.ts[^]*\.id\} lags`;\s+5\s+\}\);/);
     expect(source).not.toMatch(/unrelated|raft\/core/);
-    expect(report).toContain(`rerun    ${await commandOf(page)}  #`);
+    expect(await commandOf(page)).toMatch(/^npx faultlab replay \S+\/shrunk\.json/);
     expect(await (await view(cwd, ' --no-source')).locator('.source').count()).toBe(0);
   });
 

@@ -1,12 +1,8 @@
 import type { VNode } from 'preact';
-import { useEffect } from 'preact/hooks';
 import { useStore } from '../app/hooks.ts';
 import { Notice } from '../parts/notice.tsx';
 import { clockText } from '../time/clock-text.ts';
 import type { Session } from './session.ts';
-
-/** The comparison with the previous run disappears after this time. */
-const COMPARISON_MS = 5000;
 
 /** Shows warnings about the user's last action, and a button that stops a slow simulation. */
 export function Notices({ session }: { readonly session: Session }): VNode {
@@ -18,10 +14,6 @@ export function Notices({ session }: { readonly session: Session }): VNode {
     'sameUntilUs',
   );
   const { view } = useStore(session.player.store, 'view');
-  useEffect(() => {
-    const timer = setTimeout(() => session.store.set({ sameUntilUs: undefined }), COMPARISON_MS);
-    return () => clearTimeout(timer);
-  }, [sameUntilUs, isBusy]);
   const dismiss = (text: string): void =>
     session.store.set({ notices: notices.filter((other) => other !== text) });
   return (
