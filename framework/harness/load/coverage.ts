@@ -29,10 +29,8 @@ export function coverageOf(
     ...(experiment?.faults[0] === undefined ? [] : idleNamedFaults(named, ineffective)),
   ];
   const isUndisturbed = run.impact?.isUndisturbed === true && (isOwnLoad || isChangedLab);
-  // A fault that has met its target may spare it by chance, and so may a random choice of targets.
-  const unmatched = idleFaults.filter(
-    (id) => (run.idleFaults.includes(id) || late.includes(id)) && !id.includes(' random'),
-  );
+  const missing = [...late, ...run.idleFaults.filter((id) => !isChance(id, run))];
+  const unmatched = idleFaults.filter((id) => missing.includes(id) && !id.includes(' random'));
   const { unmet = [], neverMet = [], verdict } = run.result;
   const isMissed = idleFaults.length > 0 && verdict === 'pass';
   return {
@@ -45,6 +43,17 @@ export function coverageOf(
     ...(isOwnLoad && run.impact?.isUnserved === true && { isUnserved: true }),
     ...(isOwnLoad && isUndisturbed && { vacuity: 'the faults met no operation' }),
   };
+}
+
+/**
+ * Returns true if a fault may have had no effect by chance. A kind without an `unchangedReason`
+ * counts as idle even if it has met its target, and has then spared it.
+ */
+function isChance(id: string, { plan, result }: Outcome): boolean {
+  const fault = plan.faults.find((one) => one.id === id);
+  if (fault === undefined || fault.atMs >= result.simMs) return false;
+  const ppm = 'ppm' in fault ? fault.ppm : undefined;
+  return ppm !== undefined && ppm < 1_000_000 && unchangedReason(fault) === undefined;
 }
 
 function reasonsOf(

@@ -37,7 +37,7 @@ function withTouches(code: string, parsed: ParsedBundle, names: ReadonlySet<stri
   };
   /** The changes whose result is unused, such as `n = n + 1`. Their own reads do not count. */
   const writes = new Map<AnyNode, string>();
-  walk(parsed.program, (node, path) => {
+  const visit = (node: AnyNode, path: readonly AnyNode[]): void => {
     if (node.type !== 'Identifier') return;
     const name = parsed.variableOf(node) ?? '';
     if (!names.has(name) || !path.some(isFunction)) return;
@@ -54,7 +54,8 @@ function withTouches(code: string, parsed: ParsedBundle, names: ReadonlySet<stri
     const parent = path.at(-1)!;
     const prefix = parent.type === 'Property' && parent.shorthand ? `${node.name}:` : '';
     wrap(chain, [name, fieldOf(node, path), 'read'], prefix);
-  });
+  };
+  for (const statement of parsed.statements) walk(statement, visit);
   const sorted = inserts.toSorted((a, b) => a[0] - b[0]);
   const parts = sorted.map(([at, text], i) => code.slice(sorted[i - 1]?.[0] ?? 0, at) + text);
   return parts.join('') + code.slice(sorted.at(-1)?.[0] ?? 0);

@@ -1,5 +1,5 @@
 /** Finds the expressions of a bundle that modify its top-level variables. */
-import { parse, type AnyNode, type Identifier, type Program } from 'acorn';
+import { parse, type AnyNode, type Identifier } from 'acorn';
 import { MUTATORS } from '../changed-variable.ts';
 import {
   boundNames,
@@ -18,7 +18,8 @@ export interface Change {
 
 /** A parsed bundle. The bundler gives no inner variable the name of a top-level one. */
 export interface ParsedBundle {
-  readonly program: Program;
+  /** The top-level statements, without the definitions of packages. */
+  readonly statements: readonly AnyNode[];
   /** The top-level variables, functions and classes, by name. */
   readonly definitions: ReadonlyMap<string, Definition>;
   /** The changes of the top-level variables, by the identifier at the root of their target. */
@@ -62,13 +63,18 @@ export function parseBundle(code: string, isOwn: (id: Identifier) => boolean): P
     if (!methods.has(owner.name)) methods.set(owner.name, methodsOf(owner.name, definitions));
     return methods.get(owner.name)!.get(method);
   };
-  walk(program, (node) => {
+  // Packages can be large. The bundler's `init_` functions contain code of the user's modules.
+  const isForeign = ({ id }: Definition): boolean =>
+    !definitions.has(id.name) && !id.name.startsWith('init_');
+  const statements = program.body.filter((one) => !definitionsIn(one).some(isForeign));
+  const visit = (node: AnyNode): void => {
     const target = targetOf(node, isMutator);
     for (const root of rootsOf(target))
       if (root.type === 'Identifier' && variableOf(root) !== undefined)
         changes.set(root, { node, target: target! });
-  });
-  return { program, definitions, changes, variableOf };
+  };
+  for (const statement of statements) walk(statement, visit);
+  return { statements, definitions, changes, variableOf };
 }
 
 /** Visits a node and all nodes in it. `path` lists a node's ancestors, the outermost first. */
