@@ -166,10 +166,10 @@ describe('a final check', () => {
   });
 
   test('waits for a Paxos server only while its backlog shrinks', async () => {
-    const options = { crash: 's0', time: '40s', rate: 8, hardware: 'cluster-2004' };
+    const options = { crash: 's0@0s', time: '40s', rate: 8, hardware: 'cluster-2004' };
     const { result } = await runExperiment('paxos', options);
     const stuck = await runExperiment('paxos', {
-      ...{ crash: 's0', time: '1s', bug: 'PX5' },
+      ...{ crash: 's0@0s', time: '1s', bug: 'PX5' },
       params: { checkEvents: false },
     });
 
