@@ -7,9 +7,6 @@ import { worldHints } from '../tools/grade/world-hints.ts';
 import { Registry } from '../framework/harness/pack/registry.ts';
 import { suiteOf } from '../tools/grade/suite.ts';
 
-const scenario = (name: string): boolean =>
-  packs.some(({ scenarios }) => scenarios.some((one) => one.name === name));
-
 describe('selecting the tests to grade', () => {
   test.each([
     [['makeRaft'], ['3']],
@@ -67,12 +64,6 @@ describe('selecting the tests to grade', () => {
 
     expect(tests.length).toBeGreaterThan(20);
     expect(tests.filter(({ scenario: name }) => name.startsWith('rsm/'))).toEqual([]);
-  });
-
-  test('lists only scenarios that exist', () => {
-    const beyond = packs.flatMap((pack) => pack.beyond ?? []);
-
-    expect(beyond.filter(({ scenario: name }) => !scenario(name))).toEqual([]);
   });
 });
 
@@ -142,8 +133,9 @@ describe('hints', () => {
       const layers = scenarios.flatMap((one) => Object.keys(one.layers));
       return gradedTests(packs, [String(lab)], layers);
     });
+    const registry = new Registry(packs);
     const judges = graded.flatMap(({ lab, scenario: name }) =>
-      new Registry(packs).scenario(name).checks.map((check) => [lab, check.name] as const),
+      registry.scenario(name).checks.map((check) => [lab, check.name] as const),
     );
 
     expect(judges.length).toBeGreaterThan(50);

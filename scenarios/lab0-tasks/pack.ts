@@ -14,7 +14,7 @@ const steps = [
   return { ...step, part, handout: `handouts/lab0-tasks.md#${anchor}` };
 });
 
-/** Lab 0: tasks and RPC. The course has no tests for it, so all of its tests are in `beyond`. */
+/** Lab 0: tasks and RPC. The course has no tests for it. */
 export const lab0: Pack = definePack({
   name: 'lab0-tasks',
   file: 'scenarios/lab0-tasks/pack.ts',
@@ -34,7 +34,7 @@ export const lab0: Pack = definePack({
     const numbered = Object.fromEntries(rules.map((check, i) => [i + 1, [check]]));
     return withRules([scenario], [{ name: `lab ${part}`, part, handout, rules: numbered }]);
   }),
-  beyond: steps.map(({ scenario, part }) => ({ scenario: scenario.name, part, weight: 3 })),
+  gradedTests: steps.map(({ scenario, part }) => [scenario.name, part, 3, 'none']),
   contracts: {
     makeBoxOffice: ['sell'],
     makeStoredCounter: ['add'],

@@ -26,6 +26,7 @@ import { snapshot4C, tests4A } from './official/rsm-official.ts';
 import { variants } from './variants.ts';
 import { diagnoseRaftStall } from '../lab3-raft/diagnosis/stall.ts';
 import { drivenKvRaft } from './driven.ts';
+import { gradedTests, ungradedTests } from './test-table.ts';
 import { hints } from './hints.ts';
 import { duplicateRequests, kvRaftBank } from './lessons/duplicate-requests.ts';
 import { readsAreLogged } from './lessons/reads-are-logged.ts';
@@ -108,39 +109,8 @@ export const lab4: Pack = definePack({
     kvRaftCluster,
   ],
   courseFigures,
-  longTests: [
-    'TestManyPartitionsOneClient4B',
-    'TestManyPartitionsManyClients4B',
-    'TestPersistOneClient4B',
-    'TestPersistConcurrent4B',
-    'TestPersistPartition4B',
-    'TestPersistPartitionUnreliable4B',
-    'TestPersistPartitionUnreliableLinearizable4B',
-    'TestSnapshotRecoverManyClients4C',
-    'TestSnapshotUnreliableRecoverConcurrentPartition4C',
-    'TestSnapshotUnreliableRecoverConcurrentPartitionLinearizable4C',
-  ],
-  beyond: [
-    { scenario: 'kvraft/each-rpc', part: '4B', weight: 0.2 },
-    { scenario: 'kvraft/old-leader', part: '4B' },
-    { scenario: 'kvraft/deposed-put', part: '4B', weight: 0.8 },
-    { scenario: 'kvraft/leader-changes', part: '4B' },
-    { scenario: 'rsm/any-raft', part: '4A' },
-    { scenario: 'rsm/any-snapshot', part: '4C' },
-    { scenario: 'kvraft/any-request', part: '4B' },
-    { scenario: 'kvraft/any-snapshot', part: '4C', weight: 0.3 },
-    { scenario: 'kvraft/stuck-leader', part: '4B', weight: 0.3 },
-    { scenario: 'kvraft/growth', part: '4C', weight: 0.1 },
-    { scenario: 'kvraft/chaos-3', part: '4C', schedule: 'late-wakes' },
-    { scenario: 'kvraft/appends', part: '4B' },
-    { scenario: 'kvraft/chaos-5', part: '4C' },
-    { scenario: 'rsm/index-again', part: '4A' },
-    { scenario: 'kvraft/steady-load', part: '4B', weight: 0.5 },
-    { scenario: 'kvraft/long-outage', part: '4B', weight: 0.2 },
-    { scenario: 'kvraft/chaos-3', part: '4C', weight: 2 },
-    { scenario: 'kvraft/lock-chaos', part: '4C' },
-    { scenario: 'kvraft/memory', part: '4C' },
-  ],
+  gradedTests,
+  ungradedTests,
   contracts: {
     makeRsm: ['submit', 'getState', 'handlers'],
     makeReplicatedKvServer: ['getState', 'handlers.get', 'handlers.put'],

@@ -27,12 +27,12 @@ export async function loadBug(bug: KnownBug): Promise<Implementation> {
 
 /** Runs the seeds that `grade` runs for a scenario, and returns the check that fails first. */
 export async function failedCheck(
-  { scenarios, beyond }: Pack,
+  { scenarios, gradedTests }: Pack,
   name: string,
   implementation: Implementation,
 ): Promise<string | undefined> {
   const scenario = scenarios.find((one) => one.name === name)!;
-  const { weight = 1 } = beyond!.find((one) => one.scenario === name)!;
+  const [, , weight] = gradedTests!.find(([one]) => one === name)!;
   for (let seed = 1; seed <= GRADED_SEEDS * weight; seed++) {
     const { result } = await runScenario(scenario, seed, { implementation });
     if (result.verdict !== 'pass') return result.checkTitle ?? result.reason;

@@ -33,6 +33,7 @@ export const chainReplication: Pack = defineSystem({
   name: 'chain-replication',
   prefix: 'chain',
   file: 'systems/chain-replication/system.ts',
+  ungradedTests: { 'craq/chaos': { seeds: 15 } },
   isBuiltIn: true,
   title: 'Chain replication and CRAQ',
   topic: 'Replication and consensus',

@@ -31,6 +31,7 @@ import { handoverHint } from './handovers.ts';
 export const paxos: Pack = defineSystem({
   name: 'paxos',
   file: 'systems/paxos/system.ts',
+  ungradedTests: { 'paxos/new-leaders': { seeds: 30 } },
   isBuiltIn: true,
   title: 'Paxos',
   isConsensusLab: true,

@@ -1,7 +1,7 @@
 /**
  * Computes the best order for the scenarios that `faultlab grade` runs in addition to the course's
  * tests, so that known bugs are found as early as possible. It repeatedly picks the scenario whose
- * first seed finds the most new bugs per unit of CPU time. Each lab's `beyond` list uses this
+ * first seed finds the most new bugs per unit of CPU time. Each lab's `test-table.ts` uses this
  * order.
  */
 import { Registry } from '../../framework/harness/pack/registry.ts';

@@ -5,6 +5,7 @@ import {
   type HintedRun,
   type Pack,
 } from '../../framework/harness/pack/pack.ts';
+import { rowName } from '../../framework/harness/pack/test-table.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { seedCount, type SeedRange } from '../../framework/harness/define/seed-range.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
@@ -78,9 +79,6 @@ export function labsOf(packs: readonly Pack[], exported: readonly string[]): rea
   return names.length > 1 ? names.filter((name) => name !== String(OPTIONAL_LAB)) : names;
 }
 
-/** The share of the seeds for each of {@link Pack.longTests}. */
-const LONG_TEST_WEIGHT = 0.2;
-
 /**
  * Returns the tests that a solution must pass. For each lab, these are the course's tests that use
  * one of its layers, in order, followed by Faultlab's extra scenarios.
@@ -92,34 +90,28 @@ export function gradedTests(
   exported: readonly string[],
 ): readonly GradedTest[] {
   return packs.flatMap((pack) => {
-    const { lab, scenarios, beyond = [], longTests = [] } = pack;
-    if (lab === undefined) return labs.includes(pack.name) ? systemTests(pack, exported) : [];
-    const tests = suiteOf([pack]);
-    const official = new Set(labs.flatMap((name) => ofLab(tests, name)));
-    const taken = scenarios.filter((scenario) => has(scenario, exported));
-    const isMeant = (part: string): boolean =>
-      labs.some((name) => name === String(lab) || name.toUpperCase() === part);
+    if (pack.lab === undefined) return labs.includes(pack.name) ? systemTests(pack, exported) : [];
+    const tests = labTests(pack, exported);
+    const isIn = ({ lab, part }: GradedTest, name: string): boolean =>
+      name === String(lab) || name.toUpperCase() === part;
     return [
-      ...[...official]
-        .filter(({ scenario }) => taken.includes(scenario))
-        .map(({ test, scenario, part }) => {
-          const fixed = {
-            component: componentOf(scenario.name),
-            isOfficial: true,
-            set: [],
-            weight: longTests.includes(test) ? LONG_TEST_WEIGHT : 1,
-          };
-          return { name: test, scenario: scenario.name, lab, part, ...fixed };
-        }),
-      ...beyond
-        .filter(({ scenario, part }) => isMeant(part) && taken.some((s) => s.name === scenario))
-        .map(({ scenario, part, set = [], schedule, weight = 1 }) => {
-          const name = [scenario, ...set, ...(schedule === undefined ? [] : [schedule])].join(' ');
-          const { isChaos } = taken.find((one) => one.name === scenario)!;
-          const place = { lab, part, component: componentOf(scenario) };
-          return { name, scenario, ...place, isOfficial: false, set, schedule, weight, isChaos };
-        }),
+      ...new Set(labs.flatMap((name) => tests.filter((one) => one.isOfficial && isIn(one, name)))),
+      ...tests.filter((one) => !one.isOfficial && labs.some((name) => isIn(one, name))),
     ];
+  });
+}
+
+/** Returns the tests in a lab's table that use one of the exported layers. */
+function labTests(pack: Pack, exported: readonly string[]): GradedTest[] {
+  return (pack.gradedTests ?? []).flatMap((row): GradedTest | [] => {
+    const [scenario, part, weight, , { set = [], schedule } = {}] = row;
+    const defined = scenarioNamed([pack], scenario);
+    if (defined === undefined || !has(defined, exported)) return [];
+    const { test, isChaos } = defined;
+    const place = { scenario, lab: pack.lab, part, component: componentOf(scenario) };
+    return test === undefined
+      ? { name: rowName(row), ...place, isOfficial: false, set, schedule, weight, isChaos }
+      : { name: test, ...place, isOfficial: true, set, weight };
   });
 }
 

@@ -7,7 +7,7 @@ export interface SuiteTest {
   readonly test: string;
   readonly scenario: Scenario;
   readonly lab: number;
-  /** The lab part, such as `3A`, or just the lab number if the test name has no part. */
+  /** The lab part, such as `3A`, or just the lab number if the lab has no parts. */
   readonly part: string;
   /** The course's published measurements for this test, if any. */
   readonly course: CourseFigure | undefined;
@@ -15,11 +15,11 @@ export interface SuiteTest {
 
 /** Returns the course's tests from all packs, in their official order. */
 export function suiteOf(packs: readonly Pack[]): readonly SuiteTest[] {
-  return packs.flatMap(({ lab, scenarios, courseFigures = {} }) =>
-    scenarios.flatMap((scenario) => {
-      const { test } = scenario;
-      if (lab === undefined || test === undefined) return [];
-      return [{ test, scenario, lab, part: partOf(test, lab), course: courseFigures[test] }];
+  return packs.flatMap(({ lab, scenarios, gradedTests = [], courseFigures = {} }) =>
+    gradedTests.flatMap(([name, part]) => {
+      const scenario = scenarios.find((one) => one.name === name);
+      if (lab === undefined || scenario?.test === undefined) return [];
+      return [{ test: scenario.test, scenario, lab, part, course: courseFigures[scenario.test] }];
     }),
   );
 }
@@ -33,10 +33,4 @@ export function ofLab(tests: readonly SuiteTest[], name: string): readonly Suite
 /** Returns the names that {@link ofLab} accepts, such as `2`, `3` and `3A`. */
 export function labsAndParts(tests: readonly SuiteTest[]): readonly string[] {
   return [...new Set(tests.flatMap(({ lab, part }) => [String(lab), part]))];
-}
-
-/** Returns the lab part at the end of a test name. For example, `TestPersist13C` is in 3C. */
-function partOf(test: string, lab: number): string {
-  const part = test.slice(-2);
-  return /^\d[A-Z]$/.test(part) && part.startsWith(String(lab)) ? part : String(lab);
 }

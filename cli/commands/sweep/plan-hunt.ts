@@ -223,7 +223,7 @@ function goCandidates(
   path: string,
 ): Candidate[] {
   const module = findModules(path)[0]!;
-  const tests = scenariosForGo(all, module.edition);
+  const tests = scenariosForGo(packs, all, module.edition);
   const stubs = stubsByTest(packs, tests, findGoStubs(module));
   return tests.map((test) => {
     const stub = stubs.get(test);

@@ -1,20 +1,16 @@
 import { expect, test } from 'vitest';
-import { runnableScenarios } from '../../../framework/harness/pack/registry.ts';
 import { packs } from '../../../scenarios/catalogue.ts';
 import { labPacks } from '../../../scenarios/labs.ts';
 import { roundsOf, type SweepRound } from '../../running/hunt.ts';
-import { LEFT_OUT, SEEDS, ungradedTests } from './ungraded-tests.ts';
-
-test('the tables name scenarios that exist', () => {
-  const all = packs.flatMap(runnableScenarios);
-  expect(all.map(({ name }) => name)).toEqual(
-    expect.arrayContaining(Object.keys({ ...SEEDS, ...LEFT_OUT })),
-  );
-});
+import { ungradedTests } from './ungraded-tests.ts';
 
 test('an ungraded test gets its seeds in a hundred rounds, however they are sharded', () => {
   const raft = labPacks.find(({ lab }) => lab === 3)!;
-  const plan = { tests: [], measurements: [], ...ungradedTests(raft, (name) => name in SEEDS) };
+  const plan = {
+    tests: [],
+    measurements: [],
+    ...ungradedTests(raft, (name) => name in raft.ungradedTests!),
+  };
   const whole = { prefix: '', first: 1, last: 100 };
   const turnsIn = (first: number, last: number): SweepRound['turns'] =>
     [...roundsOf('raft/chaos-5', plan, { ...whole, first, last }, whole)].flatMap(
@@ -23,7 +19,7 @@ test('an ungraded test gets its seeds in a hundred rounds, however they are shar
 
   expect([...turnsIn(1, 37), ...turnsIn(38, 100)]).toEqual(turnsIn(1, 100));
   const disk = turnsIn(1, 100).filter((turn) => turn.test === 'raft/chaos-disk-5');
-  expect(new Set(disk.map(({ seed }) => seed)).size).toBe(SEEDS['raft/chaos-disk-5']);
+  expect(new Set(disk.map(({ seed }) => seed)).size).toBe(15);
 });
 
 test("a system's variants take turns, but not its figures or its expected violations", () => {

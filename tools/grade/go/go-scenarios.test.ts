@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import type { Edition } from '../../../framework/go/build/edition.ts';
 import { gradedTests } from '../grading.ts';
 import { packs } from '../../../scenarios/catalogue.ts';
-import { currentPartName, editionPartName, scenariosForGo, SCORED } from './go-scenarios.ts';
+import { currentPartName, editionPartName, scenariosForGo } from './go-scenarios.ts';
 
 function leftOut(lab: string, layers: readonly string[], edition: Edition): string[] {
   const all = gradedTests(packs, [lab], layers);
-  const kept = scenariosForGo(all, edition).map(({ name }) => name);
+  const kept = scenariosForGo(packs, all, edition).map(({ name }) => name);
   return all.map(({ name }) => name).filter((name) => !kept.includes(name));
 }
 
@@ -30,20 +30,14 @@ test('the tests of the lock and the replicated state machine start in 2025', () 
   expect(leftOutIn(2025)).not.toContain('TestOneClientReliable');
 });
 
-test('a new scenario costs no points', () => {
-  const extra = gradedTests(packs, ['3'], ['makeRaft']).find(({ name }) => name === 'raft/steady')!;
-  const tests = scenariosForGo([extra, { ...extra, name: 'raft/new', scenario: 'raft/new' }], 2026);
-  expect(tests.map(({ unscored }) => unscored)).toEqual(['observers', 'all']);
-});
-
-test('every scored name belongs to a test, so that a renamed one keeps its points', () => {
-  const layers = ['makeWorker', 'makeCoordinator', 'makeKvServer', 'makeLock', 'makeRaft'];
-  const upper = ['makeRsm', 'makeReplicatedKvServer', 'makeShardGroup', 'makeShardCtrler'];
-  const all = gradedTests(packs, ['1', '2', '3', '4', '5'], [...layers, ...upper]);
-  const names = [...scenariosForGo(all, 2024), ...scenariosForGo(all, 2026)].map(
-    ({ name }) => name,
-  );
-  expect(SCORED.filter((name) => !names.includes(name))).toEqual([]);
+test('only a test that demands no more than the course costs points', () => {
+  const tests = scenariosForGo(packs, gradedTests(packs, ['3'], ['makeRaft']), 2026);
+  const names = ['TestReElection3A', 'raft/steady', 'raft/idle'];
+  expect(names.map((name) => tests.find((one) => one.name === name)!.unscored)).toEqual([
+    undefined,
+    'observers',
+    'all',
+  ]);
 });
 
 test('a Raft of 2020 is not tested for snapshots', () => {

@@ -153,10 +153,10 @@ function planCopy(job: GradeJob, copy: LabCopy, code: CodeInfo): GradePlan {
   const courseTests = selected.filter(isRequired);
 
   const ports = gradedTests(packs, parts, code.exported);
-  const scenarios = scenariosForGo(ports, edition).map((test) =>
+  const scenarios = scenariosForGo(packs, ports, edition).map((test) =>
     job.requiresLabs === true ? markUnstarted(test, module) : test,
   );
-  const omitted = unportedTests(ports, edition).filter(({ lab }) => !coversLab(suite, lab!));
+  const omitted = unportedTests(packs, ports, edition).filter(({ lab }) => !coversLab(suite, lab!));
   const omittedNames = omitted.map(({ name }) => name).join(', ');
   const official = scenarios.filter(({ isOfficial }) => isOfficial);
   const lab1Ports = official.filter(({ lab }) => lab === 1 && !coversLab(suite, lab));
@@ -207,7 +207,11 @@ function missingGoTests(
     const courseTests = runnable.filter(
       (test) => isInParts(test, parts, edition) && isGraded(test),
     );
-    const scenarios = scenariosForGo(gradedTests(packs, parts, layersOf(packs, parts)), edition)
+    const scenarios = scenariosForGo(
+      packs,
+      gradedTests(packs, parts, layersOf(packs, parts)),
+      edition,
+    )
       .filter(
         ({ scenario, name }) =>
           !planned.some((test) => test.scenario === scenario && test.name === name),
