@@ -45,7 +45,7 @@ jobs:
             command: npm test
           - suite: slow
             node: 22
-            command: npx vitest run --project framework --project slow
+            command: npm run test:slow -- --exclude 'framework/go/**'
           - suite: browser
             node: 24
             command: npm run site && FAULTLAB_CHROMIUM=$(command -v google-chrome) npm run test:browser
@@ -112,7 +112,7 @@ jobs:
           go-version: ${{ matrix.go }}
           cache: false
       - run: npm ci --no-audit --no-fund
-      - run: npx vitest run --project go
+      - run: npm run test:slow -- framework/go tools/grade/go cli/e2e/course- cli/e2e/edit-loop cli/e2e/go. cli/e2e/shared-options
 
   go-tools:
     name: go with Delve and the race detector
@@ -134,7 +134,7 @@ jobs:
       # Delve attaches to a running server, which Ubuntu allows only for a parent process.
       - run: sudo sysctl kernel.yama.ptrace_scope=0
       - run: npm ci --no-audit --no-fund
-      - run: npx vitest run cli/e2e/course-tools.e2e.test.ts
+      - run: npx vitest run cli/e2e/course-tools.e2e.slow.test.ts
 
   go-macos:
     name: faultlab test on macOS

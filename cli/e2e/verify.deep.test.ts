@@ -8,7 +8,7 @@ let folder = '';
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-verify-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-// Verify the full-length runs of the scenarios that commands.e2e.test.ts leaves out.
+// Verify the full-length runs of the scenarios that commands.e2e.slow.test.ts leaves out.
 test.each(['raft/chaos-3', 'kvraft/chaos-3'])(
   '%s: the same in a worker, after another seed, on the main thread',
   async (name) => {

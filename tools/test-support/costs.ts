@@ -83,8 +83,8 @@ function charge(meta: TaskMeta): void {
 const withSeparators = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, '_');
 
 /**
- * Throws if a cost exceeds its budget. The deep tests have no budget, since they add seeds, and nor
- * do those that a user has added.
+ * Throws if a cost exceeds its budget. The deep tests have no budget, since they add seeds. Budgets
+ * apply only in CI, so that they do not fail the tests that a user adds to a clone.
  */
 function enforceBudget(
   { meta, file }: Readonly<RunnerTask>,
@@ -92,10 +92,10 @@ function enforceBudget(
   remedy: string,
 ): void {
   const { cost, budget } = meta;
-  const isQuick = ['unit', 'properties', 'framework'].includes(file.projectName ?? '');
+  const isQuick = file.projectName === 'unit';
   const usual = /^(raft|kvsrv|mapreduce|shardkv)\//.test(file.name) ? LAB_BUDGETS : BUDGETS;
   const [limit] = isQuick ? [usual.quick] : (budget ?? [usual.slow]);
-  const isExempt = process.env['FAULTLAB_DEEP'] === '1' || file.projectName === 'added';
+  const isExempt = process.env['FAULTLAB_DEEP'] === '1' || process.env['CI'] === undefined;
   if (cost!.events <= limit || isExempt) return;
   throw new Error(
     `${subject} simulated ${withSeparators(cost!.events)} events, but the budget is ` +

@@ -11,7 +11,6 @@ import { run as recordCosts } from '../bench/costs.ts';
 import { GOLDEN_CASES } from './golden-cases.ts';
 import { refreshPlan, restampPlan } from './refresh-plans.ts';
 import { packNamed, runCommand, runOnce, updateTests } from './refresh-runs.ts';
-import { testLists } from './test-files.ts';
 
 interface RecordKind {
   readonly about: string;
@@ -40,11 +39,6 @@ export const RECORDS: Readonly<Record<string, RecordKind>> = {
   reports: { about: 'the golden reports', refresh: refreshReports },
   docs: { about: 'the command reference and the output in the manual', refresh: refreshDocs },
   figures: { about: 'the measurements and charts of the figures', refresh: refreshFigures },
-  tests: {
-    about: 'only for tests that everybody gets: the list of those that npm test leaves out',
-    isOnRequest: true,
-    refresh: refreshTestList,
-  },
 };
 
 const isAll = (selected: readonly Pack[]): boolean => selected.length === packs.length;
@@ -78,11 +72,6 @@ async function refreshDigests(selected: readonly Pack[]): Promise<string[]> {
   if (includes(selected, 'kv'))
     problems.push(...(await updateTests(['scenarios/lab2-kv/plans.slow'], 'keep their digests')));
   return problems;
-}
-
-async function refreshTestList(): Promise<string[]> {
-  for (const [path, text] of testLists('.')) writeFileSync(path, text);
-  return [];
 }
 
 async function refreshCosts(selected: readonly Pack[]): Promise<string[]> {
@@ -133,5 +122,5 @@ async function refreshFigures(selected: readonly Pack[]): Promise<string[]> {
   }
   return names.length === 0
     ? []
-    : [...problems, ...(await updateTests(['tools/site/charts.test']))];
+    : [...problems, ...(await updateTests(['tools/site/charts.slow']))];
 }

@@ -1,4 +1,4 @@
-// Code whose meaning careless instrumentation would change. See ../../record/record.test.ts.
+// Code whose meaning careless instrumentation would change. See ../../record/record.slow.test.ts.
 
 package main
 

@@ -273,7 +273,7 @@ function short(run: string): string {
   return `${run[0]}${run.length}`;
 }
 
-// This model has several files, but no holes. crash-model.prop.test.ts covers those.
+// This model has several files, but no holes. crash-model.prop.slow.test.ts covers those.
 const profiles = [...diskProfiles.keys()].filter((name) => name !== 'writeback');
 
 describe.each(profiles)('under the profile %s', (profile) => {

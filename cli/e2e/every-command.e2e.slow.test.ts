@@ -10,7 +10,7 @@ afterAll(() => rmSync(cwd, { recursive: true }));
 
 /** Later commands read the files of earlier ones. */
 const COMMANDS: readonly (readonly [line: string, exitCode: number, output: RegExp])[] = [
-  // This command is slow, so only demo.e2e.test.ts runs it.
+  // This command is slow, so only demo.e2e.slow.test.ts runs it.
   ['demo --help', 0, /Usage: faultlab demo/],
   // The results of all rows start in the same column.
   ['doctor', 0, /worker:\n(.{48}the same\n)+.*digest/],
