@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { z } from 'zod';
 import { VERSION } from '../../../framework/harness/define/version.ts';
 import type { Grade, GradeRow } from '../grade-rows.ts';
 import { trySaving } from '../../../framework/report/store/node-file-errors.ts';
@@ -31,6 +32,32 @@ export interface SavedGrade {
   readonly durationsMs?: readonly number[];
 }
 
+const SHARE = z.object({ counted: z.number(), tests: z.number() });
+
+/** The fields of a saved grade that the reports of a class need. */
+const SAVED_GRADE = z.object({
+  of: z.string(),
+  grade: SHARE.extend({
+    file: z.string(),
+    score: z.number(),
+    verdict: z.string(),
+    exitCode: z.number(),
+    official: SHARE,
+    beyond: SHARE,
+    parts: z.array(SHARE),
+    kinds: z.array(z.object({ check: z.string(), smallest: z.object({}) })),
+    remarks: z.array(z.string()),
+  }),
+  rows: z.array(
+    z.object({ test: z.string(), verdict: z.string(), failures: z.array(z.object({})) }),
+  ),
+  durationsMs: z.array(z.number()).optional(),
+});
+
+function isSavedGrade(value: unknown): value is SavedGrade & { readonly of: string } {
+  return SAVED_GRADE.safeParse(value).success;
+}
+
 /** Saves the report and the grade of each submission, and reads grades back for `--resume`. */
 export class KeptGrades {
   private readonly settings: string;
@@ -47,8 +74,8 @@ export class KeptGrades {
     const file = join(keptFolder(name, this.root), 'grade.json');
     if (!existsSync(file)) return undefined;
     try {
-      const kept = JSON.parse(readFileSync(file, 'utf8')) as SavedGrade & { of: string };
-      return kept.of === this.identityOf(name) ? kept : undefined;
+      const kept: unknown = JSON.parse(readFileSync(file, 'utf8'));
+      return isSavedGrade(kept) && kept.of === this.identityOf(name) ? kept : undefined;
     } catch {
       // The file is damaged, so the submission is graded again.
       return undefined;

@@ -1,4 +1,5 @@
 /** Reads and writes the fragment of the playground's URL, such as `#lesson=figure-8&step=3`. */
+import * as z from 'zod/mini';
 import { withOrigin } from '../../../framework/harness/define/stored-plan.ts';
 import type { RunResult } from '../../../framework/harness/judge/result.ts';
 import { VERSION } from '../../../framework/harness/define/version.ts';
@@ -21,6 +22,14 @@ export interface SharedRun {
   /** The digest that the run had for the user who shared the link. */
   readonly digest: string;
 }
+
+const NAMED_SCENARIO = z.object({ scenario: z.string() });
+
+const SHARED_RUN = z.object({
+  faultlab: z.string(),
+  wish: z.custom<RunSpec>((spec) => NAMED_SCENARIO.safeParse(spec).success),
+  digest: z.string(),
+});
 
 /** The parameters of a URL. Any of them may be missing or invalid. */
 export interface Address {
@@ -83,21 +92,16 @@ export async function encodeRun(spec: unknown, digest: string): Promise<string> 
 
 /** Decodes the URL's `run` parameter. Throws an error for the user to read if it is damaged. */
 export async function decodeRun(encoded: string): Promise<SharedRun> {
-  let run: Partial<SharedRun> | null;
+  let run: unknown;
   try {
     const bytes = fromBase64(encoded.replaceAll('-', '+').replaceAll('_', '/'));
-    run = JSON.parse(new TextDecoder().decode(await gunzipped(bytes))) as typeof run;
+    run = JSON.parse(new TextDecoder().decode(await gunzipped(bytes)));
   } catch {
     throw new Error('The run in this link is truncated or damaged. Ask for the whole link.');
   }
-  const { faultlab, wish, digest } = run ?? {};
-  if (
-    typeof faultlab !== 'string' ||
-    typeof digest !== 'string' ||
-    typeof wish?.scenario !== 'string'
-  ) {
-    throw new Error('This link does not describe a run. Ask for a new link.');
-  }
+  const { data } = SHARED_RUN.safeParse(run);
+  if (data === undefined) throw new Error('This link does not describe a run. Ask for a new link.');
+  const { faultlab, wish, digest } = data;
   return { faultlab, wish: withCurrentNames(withOrigin(wish, faultlab)), digest };
 }
 

@@ -199,6 +199,14 @@ test('a grade is taken up again until the solution or the settings change', () =
   expect(kept.find(name)).toBeUndefined();
 });
 
+test('a saved grade that has lost a field is not taken up', () => {
+  const name = join(folderOf({ 'ben/raft.ts': RAFT }), 'ben');
+  const kept = new KeptGrades({}, folder);
+  kept.keep(name, { grade: { ...unloadable(name, 'no'), score: Number.NaN }, rows: [] }, []);
+
+  expect(kept.find(name)).toBeUndefined();
+});
+
 test('submissions in long paths outside the current folder each get a report', () => {
   const kept = new KeptGrades({}, folder);
   const reports = ['аня', 'боря'].map((student) => {

@@ -80,3 +80,22 @@ test('a blocked storage is reported when the page opens', () => {
 
   expect(problem()).toContain('full or blocked');
 });
+
+test.each([
+  ['history', '{"texts":["my code"],"versions":[{"time":1,"lab'],
+  ['history', '{"texts":["my code"],"versions":[{"time":1,"label":"","files":{"a":7}}]}'],
+  ['progress', '{"labs":{"3":null},"place":"3B"}'],
+  ['progress', '{"onReference":4}'],
+])('the invalid %s %s is kept, and new work is saved next to it', (key, text) => {
+  const storage = Object.assign(storageWith(), { [`faultlab.course.${key}`]: text });
+  const version = { time: 2, label: 'new', files: { a: 'text' } };
+  const { work } = openTab(() => storage);
+  work.addVersion(version);
+  work.shortenHistory(1);
+  work.saveProgress({ place: '4A' });
+
+  expect(storage.getItem(`faultlab.course.${key}`)).toBe(text);
+  const reopened = openTab(() => storage).work;
+  expect(reopened.history()).toEqual([version]);
+  expect(reopened.progress()).toEqual({ labs: {}, layout: {}, onReference: [], place: '4A' });
+});

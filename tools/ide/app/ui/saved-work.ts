@@ -5,14 +5,17 @@
  * Later versions of the page must read this format. Every key starts with `faultlab.course.`:
  * - `format` is `1`.
  * - `file.PATH` is the text of a file. A skeleton that was never edited has no key.
- * - `history` is a {@link StoredHistory} in JSON.
+ * - `history` is a {@link HISTORY} in JSON.
  * - `progress` is a {@link Progress} in JSON. It is only a cache.
+ * - `history.2`, `progress.2` and so on take over if the key before them has an invalid value,
+ *   which stays as it is.
  * - `running` describes the test that is running, and `output` has its last lines in JSON; see
  *   `unfinished-run.ts`.
  * - `notation` may be left from an earlier version, and is ignored.
  *
  * A write that fails changes nothing. Only the student deletes versions to make room.
  */
+import * as z from 'zod/mini';
 import { EXERCISE, type Files } from '../../page-data.ts';
 import type { UnitReport } from '../reports.ts';
 
@@ -33,12 +36,37 @@ export interface Version {
 }
 
 /** The versions, newest first. A file is an index into `texts`, which has each text once. */
-interface StoredHistory {
-  readonly texts: readonly string[];
-  readonly versions: readonly (Omit<Version, 'files'> & {
-    readonly files: Record<string, number>;
-  })[];
-}
+const HISTORY = z
+  .object({
+    texts: z.array(z.string()),
+    versions: z.array(
+      z.object({ time: z.number(), label: z.string(), files: z.record(z.string(), z.number()) }),
+    ),
+  })
+  .check(
+    z.refine(({ texts, versions }) =>
+      versions.every(({ files }) => Object.values(files).every((i) => i in texts)),
+    ),
+  );
+
+const UNIT_REPORT = z.object({
+  parts: z.record(z.string(), z.object({ state: z.string() })),
+  tests: z.optional(z.record(z.string(), z.unknown())),
+  passed: z.optional(z.record(z.string(), z.string())),
+});
+
+/** A stored {@link Progress}. Earlier versions of the page wrote fewer fields. */
+const PROGRESS = z.partial(
+  z.looseObject({
+    labs: z.record(
+      z.string(),
+      z.custom<Progress['labs'][string]>((report) => UNIT_REPORT.safeParse(report).success),
+    ),
+    layout: z.record(z.string(), z.number()),
+    onReference: z.array(z.number()),
+    place: z.string(),
+  }),
+);
 
 export interface Progress {
   /** The result of each unit's last test, by the unit's ID. See `UnitResult` for the hashes. */
@@ -112,16 +140,12 @@ export class SavedWork {
   }
 
   history(): Version[] {
-    try {
-      const { texts, versions } = JSON.parse(this.read('history')!) as StoredHistory;
-      return versions.map(({ time, label, files }) => ({
-        time,
-        label,
-        files: Object.fromEntries(Object.entries(files).map(([path, i]) => [path, texts[i]!])),
-      }));
-    } catch {
-      return [];
-    }
+    const { texts = [], versions = [] } = this.readValid('history', HISTORY).value ?? {};
+    return versions.map(({ time, label, files }) => ({
+      time,
+      label,
+      files: Object.fromEntries(Object.entries(files).map(([path, i]) => [path, texts[i]!])),
+    }));
   }
 
   /**
@@ -132,33 +156,50 @@ export class SavedWork {
     const all = this.history();
     const isSame = JSON.stringify(all[0]?.files) === JSON.stringify(version.files);
     const versions = [version, ...all.slice(Number(isSame))];
-    return this.write('history', packed(versions.slice(0, MAX_VERSIONS)));
+    return this.write(
+      this.readValid('history', HISTORY).key,
+      packed(versions.slice(0, MAX_VERSIONS)),
+    );
   }
 
   /** Deletes all but the newest `count` versions, and saves the edits that had no room. */
   shortenHistory(count: number): void {
-    this.write('history', packed(this.history().slice(0, count)));
+    this.write(this.readValid('history', HISTORY).key, packed(this.history().slice(0, count)));
     this.flush();
   }
 
   progress(): Progress {
-    const empty: Progress = { labs: {}, layout: {}, onReference: [], place: '' };
-    try {
-      const stored = { ...empty, ...(JSON.parse(this.read('progress')!) as Progress) };
-      // Version 0.7.0 called the first exercise lab 0.
-      const { 0: exercise, ...labs } = stored.labs;
-      return { ...stored, labs: { ...(exercise && { [EXERCISE]: exercise }), ...labs } };
-    } catch {
-      return empty;
-    }
+    const stored = this.readValid('progress', PROGRESS).value ?? {};
+    const { layout = {}, onReference = [], place = '' } = stored;
+    // Version 0.7.0 called the first exercise lab 0.
+    const { 0: exercise, ...others } = stored.labs ?? {};
+    const labs = { ...(exercise && { [EXERCISE]: exercise }), ...others };
+    return { ...stored, labs, layout, onReference, place };
   }
 
   saveProgress(change: Partial<Progress>): void {
     const stored = this.progress();
     this.write(
-      'progress',
+      this.readValid('progress', PROGRESS).key,
       JSON.stringify({ ...stored, ...change, labs: { ...stored.labs, ...change.labs } }),
     );
+  }
+
+  /**
+   * Returns the first of the keys `name`, `name.2` and so on that is unused or valid, with its
+   * value. An invalid value is thus never overwritten, and can still be recovered.
+   */
+  private readValid<T>(name: string, schema: z.ZodMiniType<T>): { key: string; value?: T } {
+    for (let number = 1; ; number++) {
+      const key = number === 1 ? name : `${name}.${number}`;
+      const text = this.read(key);
+      if (text === undefined) return { key };
+      try {
+        return { key, value: schema.parse(JSON.parse(text)) };
+      } catch {
+        // The value is invalid, so the next key takes over.
+      }
+    }
   }
 
   private flush(): void {
@@ -214,7 +255,7 @@ function packed(versions: readonly Version[]): string {
   const texts = [...new Set(versions.flatMap(({ files }) => Object.values(files)))];
   const indexesOf = (files: Files): Record<string, number> =>
     Object.fromEntries(Object.entries(files).map(([path, text]) => [path, texts.indexOf(text)]));
-  const stored: StoredHistory = {
+  const stored: z.infer<typeof HISTORY> = {
     texts,
     versions: versions.map((one) => ({ ...one, files: indexesOf(one.files) })),
   };
