@@ -13,6 +13,10 @@ test.each([
   ['function f({ memory }) { let a = 0, b = 0; for (const [k] of memory) b += k; }', undefined],
   ['({ nodes }) => { const ids = new Set(); nodes.forEach((n) => ids.add(n.id)); }', undefined],
   ['({ nodes }) => nodes.reduce((all, n) => all.add(n.id), new Set())', undefined],
+  ['(s) => { let a = f(1), n = 0; n++; }', undefined],
+  ['(s) => { ({ term } = s.node); }', 'term'],
+  ['check({ node }) { logs[ids[node.id]].push(1); }', 'logs'],
+  ['function () { [native code] }', undefined],
 ])('%s changes %s', (source, expected) => {
   expect(changedOuterVariable(source)).toBe(expected);
 });

@@ -2,6 +2,7 @@ import { appendFileSync } from 'node:fs';
 import { nextTick } from 'node:process';
 import { setImmediate } from 'node:timers';
 import { promiseHooks } from 'node:v8';
+import { changedOuterVariable } from './invariant-source.ts';
 import { retainedBytes } from './node-retained-bytes.ts';
 import type { RunOptions } from './run-plan.ts';
 
@@ -45,6 +46,7 @@ export function nodeHost(): RunOptions['host'] {
     },
     yield: (next) => void macrotask(next),
     retainedBytes,
+    changedOuterVariable,
 
     async runStarts(onStrayRejection) {
       const before = lastRun;

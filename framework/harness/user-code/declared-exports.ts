@@ -2,8 +2,9 @@
  * Reads the exports that a source file declares. They are exact for an ES module without
  * `export *`. Any other file has to be loaded; see `withLoadedExports` in layer-files.ts.
  */
-import type { AnyNode, Identifier, Literal, Pattern, Program } from 'acorn';
+import type { AnyNode, Identifier, Literal, Program } from 'acorn';
 import type { transform } from 'esbuild';
+import { boundNames } from '../record/javascript/syntax.ts';
 
 /** A name that a source file exports. */
 export interface DeclaredExport {
@@ -60,25 +61,8 @@ function definedNames(node: AnyNode): string[] {
   if (node.type !== 'ExportNamedDeclaration') return [];
   const declaration = node.declaration!;
   return declaration.type === 'VariableDeclaration'
-    ? declaration.declarations.flatMap(({ id }) => boundNames(id))
+    ? declaration.declarations.flatMap(({ id }) => boundNames(id).map(({ name }) => name))
     : [declaration.id.name];
-}
-
-function boundNames(pattern: Pattern | null): string[] {
-  switch (pattern?.type) {
-    case 'Identifier':
-      return [pattern.name];
-    case 'ObjectPattern':
-      return pattern.properties.flatMap((one) => boundNames('value' in one ? one.value : one));
-    case 'ArrayPattern':
-      return pattern.elements.flatMap(boundNames);
-    case 'AssignmentPattern':
-      return boundNames(pattern.left);
-    case 'RestElement':
-      return boundNames(pattern.argument);
-    default:
-      return [];
-  }
 }
 
 /** CommonJS computes its exports when it is loaded, so each of its words may be one. */

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { isFreshInEachRun, moduleVariables } from './module-state.ts';
+import { lastingVariables } from './lasting-state.ts';
+import { moduleVariables } from './module-state.ts';
 
 const at = (line: number, column: number): string => `${line}:${column}`;
 const names = (bundle: string): string[] => moduleVariables(bundle, at).map(({ name }) => name);
@@ -68,15 +69,25 @@ test.each<[statement: string, isFresh: boolean]>([
   ['seen.length = 0;', true],
   ['reset();', true],
   ['log(seen);', false],
+  ['log(`seen = ${1}, seen = []`);', false],
+  ['if (t.isFirst) seen = [];', false],
+  ['seen[t.id] = 1;', false],
+  ['seen = t.seen;', true],
+  ['({ seen } = t.params);', true],
+  ['for (const key in seen) {\n    delete seen[key];\n  }', true],
+  ['t.addNode("a", () => {\n    seen.fill(0);\n  });', true],
   ['seen = [...seen, 1];', false],
   ['serve((next) => {\n    seen = next;\n  });', false],
 ])('a setup with %j resets its variable: %s', (statement, isFresh) => {
   const helper = 'function reset() {\n  seen.splice(0);\n}';
   const bundle = `var seen = [];\n${helper}\nfunction setup(t) {\n  ${statement}\n}`;
-  expect(isFreshInEachRun({ name: 'seen', where: '' }, bundle)).toBe(isFresh);
+  expect(lastingVariables(bundle, at).length === 0).toBe(isFresh);
 });
 
-test('a table that is filled at load time is the same in each run', () => {
-  const bundle = 'var keys = [];\nfor (const key of "ab") {\n  keys.push(key);\n}';
-  expect(isFreshInEachRun({ name: 'keys', where: '' }, bundle)).toBe(true);
+test.each([
+  ['for (const key of "ab") {\n  keys.push(key);\n}', []],
+  ['names.forEach((key) => {\n  keys.push(key);\n});', []],
+  ['for (const name of names) {\n  define({ run: () => keys.push(name) });\n}', ['keys']],
+])('a table that is filled by %j lasts only if a run fills it', (code, lasting) => {
+  expect(lastingVariables(`var keys = [];\n${code}`, at).map(({ name }) => name)).toEqual(lasting);
 });

@@ -1,4 +1,3 @@
-import { isChanged } from '../changed-variable.ts';
 import { parseBundle, type ParsedBundle } from './variable-changes.ts';
 
 /** A module-level variable that the code modifies, so that its state outlives a call. */
@@ -47,36 +46,4 @@ export function analyseModule(
     return isFilledLater || changed.has(name) ? { name, where: places.get(name)! } : [];
   });
   return { variables, parsed };
-}
-
-/** Matches the head of a function that each run calls. */
-const RUN_START = /\b(?:setup|run|plan)\d*(?:\(|: | = )|\.add(?:Node|Client)\(/;
-
-/** Matches a top-level loop, condition or one-line statement, which runs only at load time. */
-const LOAD_TIME = /^(?:for|if|while) .*(?:\n .*)*|^(?!var |let |const )\w.*;$/gm;
-
-/** Returns true if a scenario's bundle appears to give a variable the same value in each run. */
-export function isFreshInEachRun({ name }: ModuleVariable, bundle: string): boolean {
-  const own = name.replaceAll('$', '\\$');
-  const [declaration = ''] = new RegExp(`^(?:var|let|const) ${own}\\b.*`, 'm').exec(bundle) ?? [];
-  const later = bundle.replaceAll(LOAD_TIME, '');
-  if (isChanged(name, bundle, declaration) && !isChanged(name, later, declaration)) return true;
-  const direct = statementsOf(bundle, RUN_START);
-  const helpers = direct.flatMap((line) => /^(\w+)\(/.exec(line)?.[1] ?? []).join('|');
-  const indirect = statementsOf(bundle, new RegExp(`^(?:function|var) (?:${helpers})[( ]`));
-  const cleared = String.raw`\.(?:clear\(|fill\(|splice\(0)| = (?!.*(?<!\w\.)\b${own}\b)`;
-  const reset = new RegExp(
-    String.raw`(?:^|= |, )${own}(?:\.\w+)*(?:${cleared})|(?:delete |^Object\.assign\()${own}\b`,
-  );
-  return [...direct, ...indirect].some((line) => reset.test(line));
-}
-
-/** Returns the unnested lines of the functions with such a head. The bundler indents by two. */
-function statementsOf(bundle: string, head: RegExp): string[] {
-  const isInside: boolean[] = [];
-  return bundle.split('\n').flatMap((line) => {
-    const indent = line.search(/\S|$/);
-    isInside[indent + 2] = head.test(line);
-    return isInside[indent] === true ? [line.trim()] : [];
-  });
 }

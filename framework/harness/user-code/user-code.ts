@@ -8,12 +8,8 @@ import type { StepLog } from '../record/step-log.ts';
 import type { RunResult } from '../judge/result.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
 import type { CompiledCode } from './compile.ts';
-import {
-  isFreshInEachRun,
-  moduleVariables,
-  type Locator,
-  type ModuleVariable,
-} from './module-state.ts';
+import { moduleVariables, type Locator, type ModuleVariable } from './module-state.ts';
+import { lastingVariables } from './lasting-state.ts';
 import { staleStateRewriter } from './stale-state.ts';
 import { withBundleRewriter, type BundleRewriter } from '../../nodejs/load/bundle-body.ts';
 import { BuiltinError, UserCodeError } from '../judge/user-code-error.ts';
@@ -196,7 +192,8 @@ export function userCodeOf(compiled: CompiledCode, path: string, paths: SourcePa
     load,
     mapStack,
     variables,
-    lastingVariables: () => variables().filter((one) => !isFreshInEachRun(one, code)),
+    lastingVariables: () =>
+      variables().length > 0 ? lastingVariables(code, ownLocator(map, paths)) : [],
     watchVariables() {
       if (variables().length > 0) rewriter = staleStateRewriter(map, ownLocator(map, paths));
     },

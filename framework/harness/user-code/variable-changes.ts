@@ -1,6 +1,5 @@
 /** Finds the expressions of a bundle that modify its top-level variables. */
 import { parse, type AnyNode, type Identifier } from 'acorn';
-import { MUTATORS } from '../changed-variable.ts';
 import {
   boundNames,
   childrenOf,
@@ -36,7 +35,10 @@ interface Definition {
 /** Returns true if a method modifies its object, or undefined if the user has not defined it. */
 type IsMutator = (owner: AnyNode, method: string) => boolean | undefined;
 
-const BUILT_IN = new Set(MUTATORS.split('|'));
+/** The methods that modify an array, a map or a set. */
+const BUILT_IN = new Set(
+  'set add delete clear push pop shift unshift splice fill sort reverse copyWithin'.split(' '),
+);
 
 /** @param isOwn returns false for a definition of the bundler or of a package, which is ignored */
 export function parseBundle(code: string, isOwn: (id: Identifier) => boolean): ParsedBundle {
@@ -151,18 +153,29 @@ function changesOwner(
   mutators: ReadonlySet<string>,
   definitions: ParsedBundle['definitions'],
 ): boolean {
+  return outerRoots(method, mutators).some(
+    (root) => root.type !== 'Identifier' || !definitions.has(root.name),
+  );
+}
+
+/**
+ * Returns the variables that some code modifies but does not declare, and each `this` that it
+ * modifies.
+ * @param mutators the user's methods that modify their object. Default: none
+ */
+export function outerRoots(code: AnyNode, mutators?: ReadonlySet<string>): AnyNode[] {
   const locals = new Set<string>();
   const roots: AnyNode[] = [];
-  walk(method, (node) => {
-    const patterns = isFunction(node)
-      ? node.params
-      : 'init' in node && 'id' in node
-        ? [node.id]
-        : [];
-    for (const { name } of patterns.flatMap(boundNames)) locals.add(name);
-    roots.push(...rootsOf(targetOf(node, (_, name) => mutators.has(name) || undefined)));
+  walk(code, (node) => {
+    for (const { name } of patternsOf(node).flatMap(boundNames)) locals.add(name);
+    roots.push(...rootsOf(targetOf(node, (_, name) => mutators?.has(name) || undefined)));
   });
-  return roots.some(
-    (root) => root.type !== 'Identifier' || (!locals.has(root.name) && !definitions.has(root.name)),
-  );
+  return roots.filter((root) => root.type !== 'Identifier' || !locals.has(root.name));
+}
+
+/** Returns the patterns with which a node declares variables. */
+function patternsOf(node: AnyNode): AnyNode[] {
+  if (isFunction(node)) return node.params;
+  if (node.type === 'CatchClause' && node.param) return [node.param];
+  return node.type === 'VariableDeclarator' ? [node.id] : [];
 }

@@ -3,6 +3,7 @@
  * worker to ask at which line it hangs.
  */
 import { parse, type AnyNode } from 'acorn';
+import { childrenOf } from '../../../../framework/harness/record/javascript/syntax.ts';
 import type { BundlePosition } from '../reports.ts';
 
 /** The most iterations of all loops in one event. It is a count, so that it is deterministic. */
@@ -127,8 +128,7 @@ export function evaluateGuarded(source: string, filename: string): unknown {
       for (const [i, statement] of node.body.entries())
         if (!('directive' in statement))
           insertions.push([node.body[i - 1]?.end ?? node.start + 1, call(statement, false)]);
-    for (const child of Object.values(node).flat() as (AnyNode | null)[])
-      if (typeof child?.type === 'string') visit(child);
+    childrenOf(node).forEach(visit);
   };
   visit(parse(source, { ecmaVersion: 'latest', locations: true }));
   const sorted = insertions.toSorted(([a], [b]) => a - b);
