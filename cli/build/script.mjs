@@ -18,6 +18,8 @@ const OPTIONS = {
   target: 'node20.19',
   // esbuild cannot be bundled, because it includes a native executable.
   external: ['esbuild'],
+  // The package's main file is UMD, whose calls of `require` esbuild cannot follow.
+  alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
   // This halves the script's size. Identifiers are kept, so that stack traces stay readable.
   minifyWhitespace: true,
   lineLimit: 200,

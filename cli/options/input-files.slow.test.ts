@@ -53,6 +53,10 @@ describe('the files that a pattern matches', () => {
     expect(found(pattern)).toEqual(files);
   });
 
+  test.each(['x/../x/*.md', 'x//./*.md'])('%s is normalized', (pattern) => {
+    expect(inputFiles([`${folder}/${pattern}`])).toMatchObject([{ file: join(folder, 'x/c.md') }]);
+  });
+
   test('are listed once each, in order, with their sizes', () => {
     expect(found('x/c.md', '*.md', 'a.md')).toEqual(['a.md', 'ab.md', 'x/c.md']);
     expect(inputFiles([join(folder, 'ab.md')])).toEqual([

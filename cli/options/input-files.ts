@@ -7,10 +7,10 @@ import {
   realpathSync,
   statSync,
 } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, join, posix } from 'node:path';
 import picomatch from 'picomatch';
 import { FileError } from '../../framework/harness/files/file-error.ts';
-import { isUtf16, unreadable } from '../../framework/harness/files/node-read-text.ts';
+import { hasUtf16Mark, unreadable } from '../../framework/harness/files/node-read-text.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { checkReads } from '../../framework/harness/files/node-outputs.ts';
 
@@ -76,12 +76,14 @@ type IsWhole = (folder: string, isLast: boolean) => boolean;
 function matches(pattern: string, option: string, isWhole: IsWhole): string[] {
   if (pattern === '') throw new UsageError(`${option}: the file name is empty`);
   if (!SPECIAL.test(pattern) || existsSync(pattern)) return [pattern];
-  const parts = pattern.split('/');
+  // The names of the files are normalized, so `a/../b/*` would otherwise match none of them.
+  const normal = posix.normalize(pattern);
+  const parts = normal.split('/');
   const special = parts.findIndex((part) => SPECIAL.test(part));
   const fixed = parts.slice(0, special).join('/');
-  const start = pattern.startsWith('/') && fixed === '' ? '/' : fixed;
-  const isMeant = picomatch(pattern, { dot: true, noextglob: true });
-  const depth = pattern.includes('**') ? Infinity : parts.length - special;
+  const start = normal.startsWith('/') && fixed === '' ? '/' : fixed;
+  const isMeant = picomatch(normal, { dot: true, noextglob: true });
+  const depth = normal.includes('**') ? Infinity : parts.length - special;
   const found = filesBelow(start, depth, isWhole).filter((file) => isMeant(file));
   if (found.length === 0) throw new UsageError(`${option}: no file matches "${pattern}"`);
   return found;
@@ -109,10 +111,14 @@ function textBytes(file: string): number {
   if (!stat.isFile()) throw new FileError(file, 'is not a regular file');
   const start = orFileError(file, () => startOf(file));
   // Reject UTF-16, because the file is later read in pieces that cannot reveal its encoding.
-  if (isUtf16(start)) throw new FileError(file, 'is encoded as UTF-16; save it as UTF-8');
+  if (hasUtf16Mark(start)) throw new FileError(file, 'is encoded as UTF-16; save it as UTF-8');
   const zero = start.indexOf(0);
   if (zero === -1) return stat.size;
-  throw new FileError(file, `is not a text file: it has a zero byte at offset ${zero}`);
+  throw new FileError(
+    file,
+    `is not a text file: it has a zero byte at offset ${zero}. ` +
+      'If it is UTF-16 text, save it as UTF-8',
+  );
 }
 
 function startOf(file: string): Buffer {

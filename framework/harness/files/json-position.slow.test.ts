@@ -44,3 +44,14 @@ test('a typed file may have comments and trailing commas', () => {
   ]);
   expect(() => parseFaults(typed(-5), 'f.json')).toThrow('f.json: line 4: [0].atMs');
 });
+
+test('a repeated name is found at its last value', () => {
+  expect(lineOfField('{\n"a": 1,\n"a": 2\n}', ['a'])).toBe(3);
+});
+
+test('an error in 100,000 nested brackets is reported without its line', () => {
+  const open = '[\n'.repeat(100_000);
+
+  expect(() => parseFaults(open, 'f.json')).toThrow('f.json: expected JSON');
+  expect(lineOfField(open + ']'.repeat(100_000), [0])).toBeUndefined();
+});

@@ -26,8 +26,6 @@ describe('the same text is read from every encoding', () => {
     ['with line ends of Windows', Buffer.from(windows)],
     ['by PowerShell, as UTF-16', Buffer.from(MARK + windows, 'utf16le')],
     ['as UTF-16, the high byte first', bigEndian(MARK + TEXT)],
-    ['as UTF-16 without a mark', Buffer.from(TEXT, 'utf16le')],
-    ['as UTF-16 without a mark, the high byte first', bigEndian(TEXT)],
     ['with gzip', gzipSync(MARK + windows)],
   ])('%s', (_how, bytes) => {
     const file = fileOf(bytes);
@@ -53,6 +51,11 @@ describe('binary input is rejected with its line and a remedy', () => {
       'line 3: not UTF-8 text; save the file as',
     ],
     ['a zero byte', 'a\nb\0\n', 'line 2: contains a zero byte; is this a binary file?'],
+    [
+      'UTF-16 without a mark',
+      Buffer.from('[1]', 'utf16le'),
+      'line 1: contains a zero byte; is this a binary file? If it is UTF-16 text, save it as UTF-8',
+    ],
     ['half a character', Buffer.from(`${MARK}ab`, 'utf16le').subarray(0, 5), 'invalid UTF-16 text'],
     ['damaged gzip', gzipSync(TEXT).subarray(0, 20), 'damaged gzip: '],
   ])('%s', (_what, bytes, message) => {

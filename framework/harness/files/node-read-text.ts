@@ -1,9 +1,11 @@
 import { isAscii, isUtf8 } from 'node:buffer';
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { utf16Of } from '../../nodejs/load/build-sources.ts';
+import { decodeText, hasUtf16Mark } from '../../nodejs/load/decode-text.ts';
 import { FileError } from './file-error.ts';
 import { checkReads } from './node-outputs.ts';
+
+export { hasUtf16Mark };
 
 /** The maximum length of a string in Node, in bytes of ASCII. */
 const MAX_BYTES = 0x1fffffe8;
@@ -14,8 +16,8 @@ const PIECE_BYTES = 1 << 20;
 const LINE_FEED = 10;
 
 /**
- * Reads a text file in UTF-8 or UTF-16, optionally gzipped. Removes any byte order mark and
- * converts Windows line endings.
+ * Reads a text file in UTF-8 or in UTF-16 with a byte order mark, optionally gzipped. Removes any
+ * mark and converts Windows line endings.
  * @throws FileError if the file cannot be read, is too large, or is not text
  */
 export function readText(file: string): string {
@@ -127,7 +129,7 @@ export class TextPieces {
     // Free the chunks before decoding. Otherwise the input would be in memory three times: as
     // chunks, as `bytes` and as the decoded string.
     this.pieces.length = 0;
-    return decodeText(bytes, this.name);
+    return checkedText(bytes, this.name);
   }
 }
 
@@ -137,13 +139,16 @@ function lineEndsIn(bytes: Buffer): number {
   return count;
 }
 
-function decodeText(bytes: Buffer, name: string): string {
-  const text = decoded(unpacked(bytes, name));
-  if (typeof text !== 'string') throw new FileError(name, text.problem);
+function checkedText(bytes: Buffer, name: string): string {
+  const text = decoded(unpacked(bytes, name), name);
   const zero = text.indexOf('\0');
   if (zero !== -1) {
     const line = text.slice(0, zero).split('\n').length;
-    throw new FileError(name, `line ${line}: contains a zero byte; is this a binary file?`);
+    throw new FileError(
+      name,
+      `line ${line}: contains a zero byte; is this a binary file? ` +
+        'If it is UTF-16 text, save it as UTF-8',
+    );
   }
   return plainText(text);
 }
@@ -196,24 +201,17 @@ function tooLarge(when: string): string {
   return `too large: more than ${MAX_BYTES} bytes${when}`;
 }
 
-function decoded(bytes: Buffer): string | { readonly problem: string } {
-  const encoding = utf16Of(bytes);
-  if (encoding !== undefined) {
-    try {
-      return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    } catch {
-      return { problem: 'invalid UTF-16 text; is the file truncated?' };
-    }
+function decoded(bytes: Buffer, name: string): string {
+  try {
+    return decodeText(bytes, 'data');
+  } catch {
+    if (hasUtf16Mark(bytes))
+      throw new FileError(name, 'invalid UTF-16 text; is the file truncated?');
+    throw new FileError(
+      name,
+      `line ${firstBadLine(bytes)}: not UTF-8 text; save the file as UTF-8`,
+    );
   }
-  if (isUtf8(bytes)) return bytes.toString('utf8');
-  return { problem: `line ${firstBadLine(bytes)}: not UTF-8 text; save the file as UTF-8` };
-}
-
-/**
- * Returns true if the bytes look like the start of UTF-16 text, which some Windows editors write.
- */
-export function isUtf16(bytes: Buffer): boolean {
-  return utf16Of(bytes) !== undefined;
 }
 
 /** Returns the 1-based number of the first line that is not valid UTF-8. */

@@ -23,3 +23,9 @@ test.each([
   const finding = { verdict: 'violation', check: 'rules', message: '', kind: 'rule 2' } as const;
   expect(identityOfFinding(finding, { isBuiltIn })).toMatchObject({ failureKind });
 });
+
+test('a parenthesis in the path of an unnamed frame does not hide its folder', () => {
+  const at = (path: string): FailureIdentity => ({ ...crash(path), stack: `    at ${path}:3:4` });
+
+  expect(isSameFailure(at('/a/raft (1)/x.ts'), at('/a/kv (1)/x.ts'))).toBe(false);
+});

@@ -1,5 +1,6 @@
 /** Identifies a failure by its structure. One bug has many messages, and two may share one. */
 import type { RunResult } from './result.ts';
+import { stackFrames } from './stack-frames.ts';
 import { storedCheckName } from './stored-check-names.ts';
 import { signatureOf, withoutValues, type Finding } from './verdict.ts';
 
@@ -86,8 +87,10 @@ const isOwn = (place: string): boolean => !LIBRARY.test(place.replaceAll('\\', '
  * has called the code, because the frames beyond that depend on how the run was started.
  */
 function framesOf({ stack = '' }: FailureIdentity): string[] {
-  const frames = stack.replaceAll(PARENT_FOLDER, '').matchAll(/^\s+at (?:.*? \()?(.*:\d+)\)?$/gm);
-  const places = Array.from(frames, ([, place]) => place!);
+  const frames = stackFrames(stack.replaceAll(PARENT_FOLDER, ''));
+  const places = frames.map(({ path, line, column }) =>
+    [path, line, column ?? []].flat().join(':'),
+  );
   const end = places.findIndex((place, i) => i > 0 && !isOwn(place) && isOwn(places[i - 1]!));
   return end < 0 ? places : places.slice(0, end);
 }

@@ -1,4 +1,5 @@
 /** Relates the stack of a JavaScript error to the files that a replay records. */
+import { stackFrames } from '../judge/stack-frames.ts';
 
 export interface StackPlace {
   readonly path: string;
@@ -7,16 +8,14 @@ export interface StackPlace {
 
 const ROOT = '<faultlab>';
 
-const FRAME = /^\s+at (?:.*? \((?=.*\)$))?(?:async )?(.*):(\d+):\d+\)?$/gm;
-
 /** Matches the files of Node.js and of the simulator, which throw for their callers. */
 const PLATFORM = /^node:|^<faultlab>\/(sim|framework)\//;
 
 /** Returns the places of a stack that are outside the platform, innermost first. */
 export function stackPlaces(stack: string = ''): StackPlace[] {
-  return [...stack.matchAll(FRAME)]
-    .map(([, path, line]) => ({ path: path!, line: Number(line) }))
-    .filter(({ path }) => !PLATFORM.test(path));
+  return stackFrames(stack)
+    .filter(({ path, column }) => column !== undefined && !PLATFORM.test(path))
+    .map(({ path, line }) => ({ path, line }));
 }
 
 /** Returns true if a place is in a file. Faultlab's own files have a path from its root. */

@@ -4,6 +4,7 @@ import { builtinModules } from 'node:module';
 import { dirname, relative, resolve, sep } from 'node:path';
 import type { Plugin } from 'esbuild';
 import { buildSources } from '../../nodejs/load/build-sources.ts';
+import { decodeText } from '../../nodejs/load/decode-text.ts';
 import { nodeScriptRunner } from '../../nodejs/load/bundle-script.ts';
 import { waitForBreakpoints } from '../../nodejs/load/editor-breakpoints.ts';
 import { entryOptions } from '../../nodejs/load/entry-options.ts';
@@ -154,15 +155,19 @@ async function bundle(
 ): Promise<Bundle> {
   const folder = dirname(file);
   // Import esbuild lazily. Loading it takes as long as a short run, and most runs do not need it.
-  const built = await buildSources(await import('esbuild'), {
-    ...entryOptions(file, source),
-    ...bundleOptions(folder, marksGlobals),
-    plugins: [
-      resolution(Object.keys(modules), (path) => builtinModules.includes(path)),
-      runningCore(folder),
-      ...(edit === undefined ? [] : [editing(file, edit)]),
-    ],
-  }).catch((error: unknown) => {
+  const built = await buildSources(
+    await import('esbuild'),
+    {
+      ...entryOptions(file, source),
+      ...bundleOptions(folder, marksGlobals),
+      plugins: [
+        resolution(Object.keys(modules), (path) => builtinModules.includes(path)),
+        runningCore(folder),
+        ...(edit === undefined ? [] : [editing(file, edit)]),
+      ],
+    },
+    (bytes) => decodeText(bytes, 'source'),
+  ).catch((error: unknown) => {
     reportBuildInputs(folder, { errors: errorsOf(error) });
     throw error;
   });

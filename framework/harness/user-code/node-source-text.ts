@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { decodeSource } from '../../nodejs/load/build-sources.ts';
+import { decodeText } from '../../nodejs/load/decode-text.ts';
 
 /** Reads a user's file, and decodes it as the bundler does. */
 export function readSource(file: string): string {
-  return decodeSource(readFileSync(file));
+  return decodeText(readFileSync(file), 'source');
 }

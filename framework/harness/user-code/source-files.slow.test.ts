@@ -21,7 +21,7 @@ function folderOf(files: Files): string {
 }
 
 const WORD = "export const word: string = 'café €';\n// café";
-const WINDOWS_1252 = Buffer.from(WORD.replace('€', '\u0080'), 'latin1');
+const LATIN_1_COMMENT = Buffer.concat([Buffer.from(WORD), Buffer.from(' café', 'latin1')]);
 
 describe.each([
   ['plain code', ''],
@@ -34,7 +34,7 @@ describe.each([
 
   test.each<[string, Files, string | undefined]>([
     ['./a.ts', { 'a.ts': Buffer.from(`\uFEFF${WORD}`, 'utf16le').swap16() }, undefined],
-    ['./a.ts', { 'a.ts': WINDOWS_1252 }, 'a.ts is not valid UTF-8'],
+    ['./a.ts', { 'a.ts': LATIN_1_COMMENT }, 'a.ts is not valid UTF-8'],
     ['.\\lib\\util.js', { 'Lib/Util.ts': WORD }, 'so Lib/Util.ts is imported'],
     ['./é', { 'e\u0301/Index.ts': WORD }, 'Index.ts is imported'],
     ['./A', { 'a.ts': WORD, 'package.json': '{"type":"module",}' }, 'package.json:1: '],
@@ -48,7 +48,7 @@ describe.each([
 
   test.each<[Files, string]>([
     [{ 'Ab.ts': WORD, 'aB.ts': WORD }, '"./ab.ts" could mean Ab.ts or aB.ts'],
-    [{ 'ab.ts': Buffer.from('e\0\0\0x\0\0\0') }, 'ab.ts is not text in UTF-8 or UTF-16'],
+    [{ 'ab.ts': Buffer.from(WORD, 'utf16le') }, 'with a byte order mark; save it as UTF-8'],
   ])('names the cause if a file is ambiguous, case %#', async (files, message) => {
     await expect(load('./ab.ts', files)).rejects.toThrow(message);
   });

@@ -1,11 +1,13 @@
 /**
- * Runs esbuild on a user's files as they arrive from other machines: in any encoding, with imports
+ * Runs esbuild on a user's files as they arrive from other machines: in UTF-16, with imports
  * that rely on a case-insensitive file system, or next to a damaged package.json. The functions
  * also run as text in a child process, so they use no imports or module constants.
  */
 import type * as esbuild from 'esbuild';
 
 type Bundler = Pick<typeof esbuild, 'build' | 'stop'>;
+/** Returns the text of a source file, as `decodeText` does. */
+type Decoder = (bytes: Buffer) => string;
 type Options = esbuild.BuildOptions & { absWorkingDir: string; metafile: true; write: false };
 
 /** The result of a build. Each note describes an input that was not taken literally. */
@@ -15,10 +17,14 @@ export type Built = esbuild.BuildResult<Options> & { readonly notes: readonly st
  * Builds a bundle. If a package.json or tsconfig.json cannot be parsed, builds it without them.
  * @throws an error with esbuild's `errors`, also if the bundler dies or needs too much memory
  */
-export async function buildSources(bundler: Bundler, options: Options): Promise<Built> {
+export async function buildSources(
+  bundler: Bundler,
+  options: Options,
+  decode: Decoder,
+): Promise<Built> {
   const notes = new Set<string>();
   const attempt = async (ignoresSettings: boolean): Promise<Built> => {
-    const own = [importPlugin(options, notes, ignoresSettings), textPlugin(options, notes)];
+    const own = [importPlugin(options, notes, ignoresSettings), textPlugin(options, notes, decode)];
     const plugins = [...(options.plugins ?? []), ...own];
     const result = await buildWithinLimit(bundler, { ...options, plugins });
     return { ...result, notes: [...notes].toSorted() };
@@ -88,7 +94,11 @@ function runningBundlers(): { pid: number; mb: number; cpuSeconds: number }[] {
 }
 
 /** Gives esbuild only valid UTF-8. On other bytes, it can allocate memory without limit. */
-function textPlugin({ absWorkingDir }: Options, notes: Set<string>): esbuild.Plugin {
+function textPlugin(
+  { absWorkingDir }: Options,
+  notes: Set<string>,
+  decode: Decoder,
+): esbuild.Plugin {
   const { isUtf8 } = process.getBuiltinModule('node:buffer');
   const { readFileSync, statSync } = process.getBuiltinModule('node:fs');
   const paths = process.getBuiltinModule('node:path');
@@ -102,12 +112,18 @@ function textPlugin({ absWorkingDir }: Options, notes: Set<string>): esbuild.Plu
     if (stat.size > maxMb * 2 ** 20)
       return { errors: [{ text: `${name} is larger than ${maxMb} MB` }] };
     const bytes = readFileSync(path);
-    const isUtf16 = utf16Of(bytes) !== undefined;
-    if (!isUtf16 && isUtf8(bytes) && !bytes.subarray(0, 4).includes(0)) return undefined;
-    const contents = decodeSource(bytes);
+    if (isUtf8(bytes) && !bytes.subarray(0, 4).includes(0)) return undefined;
+    const contents = decode(bytes);
     if (contents.includes('\0'))
-      return { errors: [{ text: `${name} is not text in UTF-8 or UTF-16; save it as UTF-8` }] };
-    if (!isUtf16) notes.add(`${name} is not valid UTF-8, so it is read as Windows-1252`);
+      return {
+        errors: [
+          {
+            text: `${name} is not UTF-8, or UTF-16 with a byte order mark; save it as UTF-8`,
+          },
+        ],
+      };
+    if (contents.includes('\uFFFD'))
+      notes.add(`${name} is not valid UTF-8, so some of its characters are replaced`);
     return { contents, loader: 'default' };
   };
   return { name: 'text', setup: ({ onLoad }) => onLoad({ filter: /./, namespace: 'file' }, load) };
@@ -167,39 +183,9 @@ function importedFiles(folder: string, path: string): { files: string[]; isExact
   return { files: [], isExact: false };
 }
 
-/** Detects UTF-16 by its byte order mark, or by the zero bytes in leading ASCII characters. */
-export function utf16Of([first, second, third, fourth]: Buffer): string | undefined {
-  if (first === 0xff && second === 0xfe) return 'utf-16le';
-  if (first === 0xfe && second === 0xff) return 'utf-16be';
-  if (first !== 0 && second === 0 && third !== 0 && fourth === 0) return 'utf-16le';
-  if (first === 0 && second !== 0 && third === 0 && fourth !== 0) return 'utf-16be';
-  return undefined;
-}
-
-/**
- * Returns the text of a source file, without a byte order mark. A line that is not valid UTF-8 is
- * read as Windows-1252. That also preserves the meaning of code in other legacy encodings, whose
- * non-ASCII characters are normally in comments and strings.
- */
-export function decodeSource(bytes: Buffer): string {
-  const { isUtf8 } = process.getBuiltinModule('node:buffer');
-  const utf16 = utf16Of(bytes);
-  if (utf16 !== undefined || isUtf8(bytes)) return new TextDecoder(utf16).decode(bytes);
-  const legacy = new TextDecoder('windows-1252');
-  const lines = bytes.toString('latin1').split('\n');
-  return lines
-    .map((line) => Buffer.from(line, 'latin1'))
-    .map((line) =>
-      // Without `stream`, some versions of Node decode Latin-1 instead.
-      isUtf8(line) ? line.toString() : legacy.decode(line, { stream: true }),
-    )
-    .join('\n')
-    .replace(/^\uFEFF/, '');
-}
-
 /** An expression that evaluates to {@link buildSources} in another process. */
 export const BUILD_SOURCES_SCRIPT: string = `(() => {
-  ${[utf16Of, decodeSource, buildWithinLimit, runningBundlers].join('\n')}
+  ${[buildWithinLimit, runningBundlers].join('\n')}
   ${[textPlugin, importPlugin, importedFiles].join('\n')}
   return ${String(buildSources)};
 })()`;

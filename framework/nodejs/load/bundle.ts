@@ -77,11 +77,15 @@ const LATE_REQUIRE_PLUGIN = `{
   },
 }`;
 
-/** Prints the result of a build as JSON. The options come from standard input. */
+/**
+ * Prints the result of a build as JSON. The options come from standard input. The script cannot
+ * import `decodeText`, so it calls the library's function that decodes source code in the same way.
+ */
 const BUILD_SCRIPT = `
   const { lateRequires, ...options } = JSON.parse(require('node:fs').readFileSync(0, 'utf8'));
   options.plugins = [${DECORATOR_PLUGIN}, ${LATE_REQUIRE_PLUGIN}];
-  ${BUILD_SOURCES_SCRIPT}(require(process.argv[1]), options).then(
+  const decode = (bytes) => require(process.argv[2]).legacyHookDecode(bytes);
+  ${BUILD_SOURCES_SCRIPT}(require(process.argv[1]), options, decode).then(
     ({ outputFiles, metafile, notes }) => ({
       texts: Object.fromEntries(outputFiles.map(({ path, text }) => [path.split('.').pop(), text])),
       metafile,
@@ -96,10 +100,11 @@ const BUILD_SCRIPT = `
  * events would then run inside the simulation.
  */
 function build(options: BuildOptions): Output {
-  const esbuild = createRequire(import.meta.url).resolve('esbuild');
+  const require = createRequire(import.meta.url);
+  const packages = [require.resolve('esbuild'), require.resolve('@exodus/bytes/encoding-lite.js')];
   const { stdout, stderr, status, error } = spawnSync(
     process.execPath,
-    ['--input-type=commonjs', '--eval', BUILD_SCRIPT, esbuild],
+    ['--input-type=commonjs', '--eval', BUILD_SCRIPT, ...packages],
     { input: JSON.stringify(options), encoding: 'utf8', maxBuffer: Infinity },
   );
   if (status !== 0) throw new Error(`cannot run esbuild: ${error?.message ?? stderr}`);

@@ -102,6 +102,7 @@ test.each<[string, (text: string) => string]>([
 });
 
 test.each<[string, Buffer, string]>([
+  ['in UTF-16 without a mark', Buffer.from(JSON.stringify(HEADER), 'utf16le'), 'is not UTF-8 text'],
   ['in UTF-16', Buffer.from(`\uFEFF${JSON.stringify(HEADER)}\n`, 'utf16le'), 'is not UTF-8 text'],
   [
     'with a very long line',

@@ -17,7 +17,6 @@ import { OUTPUT, prepareFolder } from './node-output-folder.ts';
 import { storedReproLines } from '../repro.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
 import { checkReads } from '../../harness/files/node-outputs.ts';
-import { isUtf16 } from '../../harness/files/node-read-text.ts';
 
 /** Number of bytes to read or write at a time. */
 const PIECE = 1 << 20;
@@ -242,8 +241,9 @@ function* linesOf(path: string): Generator<Line> {
       let from = 0;
       if (end === 0 && rest.length === 0) {
         const isBinary = zero !== -1 && !/^\s*(\{|$)/.test(bytes.toString('utf8', 0, 100));
-        if (isBinary || isUtf16(piece.subarray(0, size)))
-          throw new FileError(path, 'is not UTF-8 text; save it as UTF-8');
+        // A torn write leaves a run of zeros, but UTF-16 has one in each of its first characters.
+        const isWide = [0, 1].includes(zero) && size > 3 && piece[zero + 1] !== 0;
+        if (isBinary || isWide) throw new FileError(path, 'is not UTF-8 text; save it as UTF-8');
         if (bytes.indexOf(BYTE_ORDER_MARK) === 0) from = end = BYTE_ORDER_MARK.length;
       }
       for (let at = bytes.indexOf(NEWLINE); at >= 0; at = bytes.indexOf(NEWLINE, from)) {

@@ -29,6 +29,7 @@ test('control and text-direction characters are escaped', () => {
 
 test('wide letters take two columns', () => {
   expect(widthOf('ab世🎉')).toBe(6);
+  expect(['✅', 'e\u0301'].map(widthOf)).toEqual([2, 1]);
   expect(padded('世', 4)).toBe('世  ');
   expect(padded('long', 2)).toBe('long');
 });

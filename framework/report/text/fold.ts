@@ -1,9 +1,10 @@
+import { eastAsianWidth } from 'get-east-asian-width';
+
 /** Characters that can disturb a terminal: control and format characters, and lone surrogates. */
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 
-/** Characters that take two columns: East Asian scripts, full-width forms and emoji. */
-const WIDE =
-  /[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\uff00-\uff60\u{1f300}-\u{3ffff}]/u;
+/** Combining marks, which take no column of their own. */
+const COMBINING = /[\p{Mn}\p{Me}]/u;
 
 /** The indentation of continuation lines. */
 const INDENT = '  ';
@@ -25,10 +26,14 @@ export function visible(text: string): string {
   return text.split('\n').map(clean).join('\n');
 }
 
+function columnsOf(letter: string): number {
+  return COMBINING.test(letter) ? 0 : eastAsianWidth(letter.codePointAt(0)!);
+}
+
 /** Returns the display width in columns of a string without control characters. */
 export function widthOf(text: string): number {
   let width = 0;
-  for (const letter of text) width += WIDE.test(letter) ? 2 : 1;
+  for (const letter of text) width += columnsOf(letter);
   return width;
 }
 
@@ -42,7 +47,7 @@ export function cut(text: string, width: number): string {
   let used = 0;
   let end = 0;
   for (const letter of text) {
-    used += WIDE.test(letter) ? 2 : 1;
+    used += columnsOf(letter);
     if (used > width) return text.slice(0, end);
     end += letter.length;
   }
