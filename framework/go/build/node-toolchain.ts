@@ -87,7 +87,8 @@ export async function runGo(
     awaitTool(once(child, 'close')),
   ]).finally(kill);
   if (child.exitCode === 0) return { stdout, stderr };
-  const message = `go ${args[0]} ended with ${child.exitCode ?? child.signalCode}`;
+  const message =
+    `go ${args[0]} ended with ${child.exitCode ?? child.signalCode}\n${stderr}`.trim();
   throw Object.assign(new Error(message), { stderr });
 }
 

@@ -44,7 +44,8 @@ export interface GoFunction {
   readonly end: number;
 }
 
-const FUNCTION_HEADER = /^[ \t]*func\b\s*(\([^)]*\))?\s*(\w+)\s*\(/gm;
+/** Matches a function up to its parameters, or up to its type parameters if it has no receiver. */
+const FUNCTION_HEADER = /^[ \t]*func\b\s*(\([^)]*\))?\s*(\w+)\s*(?:\(|(?<=func\s+\w+\s*)\[)/gm;
 
 /** Lists the named functions and methods of a Go file, in source order. */
 export function functionsIn(source: string): GoFunction[] {
@@ -53,14 +54,16 @@ export function functionsIn(source: string): GoFunction[] {
     (type) => type.replace(/[{}]/g, ' '),
   );
   return [...code.matchAll(FUNCTION_HEADER)].map(({ 0: header, 1: receiver, 2: name, index }) => {
-    const parametersEnd = closingBracket(code, index + header.length - 1);
+    const bracket = index + header.length - 1;
+    const open = code[bracket] === '(' ? bracket : code.indexOf('(', closingBracket(code, bracket));
+    const parametersEnd = closingBracket(code, open);
     const start = code.indexOf('{', parametersEnd);
     const end = closingBracket(code, start);
     return {
       name: name!,
       isMethod: receiver !== undefined,
-      receiver: receiver?.match(/\w+/g)?.at(-1),
-      parameters: code.slice(index + header.length, parametersEnd),
+      receiver: receiver?.split('[')[0]!.match(/\w+/g)?.at(-1),
+      parameters: code.slice(open + 1, parametersEnd),
       results: code.slice(parametersEnd + 1, start),
       body: code.slice(start + 1, end).replace(/\s/g, ''),
       start,

@@ -1,5 +1,5 @@
 /** Inserts calls to the hooks of runtime/hooks.go into Go source, without moving any line. */
-import { beforeEachJump, loopsIn, withInsertions, type Insertion } from '../build/loops.ts';
+import { beforeEachJump, withInsertions, type Insertion, type Loop } from '../build/loops.ts';
 import { closingBracket, LOGGING_FUNCTION } from '../build/source-text.ts';
 import { functionsIn, maskCommentsAndLiterals, statementsIn } from '../build/source-text.ts';
 
@@ -32,18 +32,23 @@ const MODEL_STEP = /\bStep:\s*func\b.*\{[ \t\r]*$/gm;
  * Inserts the scheduler hooks that a Go file of this role needs, and returns the new source.
  * @param isScript true if the file has steps of the tests, and no part of a server or the network
  */
-export function instrument(source: string, role: SourceRole, isScript: boolean = false): string {
+export function instrument(
+  source: string,
+  loops: readonly Loop[],
+  role: SourceRole,
+  isScript: boolean = false,
+): string {
   const code = maskCommentsAndLiterals(source);
   const candidates =
     role === 'model'
       ? modelSteps(code)
       : [
-          ...waitingLoops(code, role),
+          ...waitingLoops(code, loops, role),
           ...beforeEachJump(code, call('FaultlabSpin')),
           ...beforeStatements(code, GOSCHED_STATEMENT, 'FaultlabYield'),
           ...lockStatements(code, role),
           ...(role === 'tester' ? endpointNames(code) : []),
-          ...(isScript ? scriptSteps(source, code) : []),
+          ...(isScript ? scriptSteps(source, code, loops) : []),
         ];
   const helpers = functionsIn(source).filter(({ name }) => LOGGING_FUNCTION.test(name));
   const insertions = candidates.filter(
@@ -67,10 +72,10 @@ function modelSteps(code: string): Insertion[] {
 }
 
 /** Finds the start of each function and of each loop's body. */
-function scriptSteps(source: string, code: string): Insertion[] {
+function scriptSteps(source: string, code: string, loops: readonly Loop[]): Insertion[] {
   const starts = [
     ...functionsIn(source).map(({ start }) => start + 1),
-    ...loopsIn(code).map(({ bodyStart }) => bodyStart),
+    ...loops.map(({ bodyStart }) => bodyStart),
   ];
   // A brace that is closed in the middle of a line may belong to a type or a literal instead.
   const isBlock = (start: number): boolean =>
@@ -100,8 +105,8 @@ function beforeStatements(code: string, statement: RegExp, hook: string): Insert
  * Finds the loops that may wait for another goroutine. A counting loop ends by itself, and
  * debugging code uses one to print a log, so its hook acts only after very many iterations.
  */
-function waitingLoops(code: string, role: SourceRole): Insertion[] {
-  return loopsIn(code).flatMap(({ start, bodyStart, kind }): Insertion[] => {
+function waitingLoops(code: string, loops: readonly Loop[], role: SourceRole): Insertion[] {
+  return loops.flatMap(({ start, bodyStart, kind }): Insertion[] => {
     if (kind === 'counting' && role === 'solution') return [[bodyStart, call('FaultlabCount')]];
     if (kind !== 'open') return [];
     const text = code.slice(start, bodyStart + 80);

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { UserCodeError } from '../../harness/judge/user-code-error.ts';
 import { UnsupportedGoError } from '../build/node-library-patch.ts';
 import { withSwitchesOn } from '../build/log-switches.ts';
+import { loadLoopFinder, type LoopFinder } from '../build/node-loops.ts';
 import { filesOf } from '../build/node-module.ts';
 import {
   buildWithOverlay,
@@ -89,14 +90,16 @@ export async function buildTests(build: TestBuild, signal: AbortSignal): Promise
   const runtime = deterministicRuntime(toolchain);
   const isOutdated = trackEdits(suite.module);
   const sources = sourcesOf(suite);
-  const hooked = instrumentedSources(build, sources);
+  const library = { overlay: runtime, flags: [NO_DEBUGGER, FAKE_TIME] };
+  const findLoops = await loadLoopFinder({ toolchain, library, signal }).catch((error: unknown) => {
+    rejectBrokenPatches(toolchain, String(error));
+    throw error;
+  });
+  const hooked = instrumentedSources(build, sources, findLoops);
   const solution = [...sources.keys()].filter((file) => roleOf(file) === 'solution');
   const recorded =
     variant === 'record'
-      ? await instrumentForRecording(suite.module, hooked, solution, toolchain, {
-          overlay: runtime,
-          flags: [NO_DEBUGGER, FAKE_TIME],
-        })
+      ? await instrumentForRecording(suite.module, hooked, solution, toolchain, library)
       : undefined;
   const files = new Map([...hooked, ...(recorded?.sources ?? [])]);
   const go = (texts: Sources, target: string, ...command: string[]): Promise<string | undefined> =>
@@ -134,10 +137,13 @@ export async function buildTests(build: TestBuild, signal: AbortSignal): Promise
     });
   }
   if (errors === undefined) return { binary, programs, code: recorded?.code };
-  if (PATCHED_PACKAGE.test(errors)) {
-    throw new UnsupportedGoError(toolchain.version, "Faultlab's runtime patches do not compile");
-  }
+  rejectBrokenPatches(toolchain, errors);
   return { compileErrors: errors.replace(/^(#|go: (downloading|finding|found)) .*\n/gm, '') };
+}
+
+function rejectBrokenPatches({ version }: Toolchain, errors: string): void {
+  if (PATCHED_PACKAGE.test(errors))
+    throw new UnsupportedGoError(version, "Faultlab's runtime patches do not compile");
 }
 
 function flagsOf({ variant, suite }: TestBuild): string[] {
@@ -194,11 +200,21 @@ function sourcesOf({ module, files, testerName }: TestSuite): Sources {
   );
 }
 
-function instrumentedSources({ suite, test, variant }: TestBuild, sources: Sources): Sources {
+function instrumentedSources(
+  { suite, test, variant }: TestBuild,
+  sources: Sources,
+  findLoops: LoopFinder,
+): Sources {
+  const loops = findLoops(
+    [...sources].map(([file, text]) => (roleOf(file) === undefined ? '' : text)),
+  );
   const scheduled = new Map(
-    [...sources].map(([file, text]) => {
+    [...sources].map(([file, text], i) => {
       const role = roleOf(file);
-      return [file, role === undefined ? text : instrument(text, role, isScriptFile(file))];
+      return [
+        file,
+        role === undefined ? text : instrument(text, loops[i]!, role, isScriptFile(file)),
+      ];
     }),
   );
   const hasTracer = variant !== 'plain' && variant !== 'race';

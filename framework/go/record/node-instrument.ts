@@ -1,15 +1,12 @@
 /** Instruments a solution's files, so that a replay records what they do. Both runners use it. */
 import { execFile } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { packageFile } from '../../harness/files/node-package-file.ts';
-import { withProgress } from '../build/node-build-progress.ts';
-import { copyOverlay, overlayFlags, type Overlay } from '../build/node-overlay-build.ts';
-import { cachedFolder, hashOf } from '../build/node-cache.ts';
 import type { LabModule } from '../build/node-module.ts';
-import { compareVersions, NATIVE_TARGET, requiredVersion, runGo } from '../build/node-toolchain.ts';
-import type { Toolchain } from '../build/node-toolchain.ts';
+import { buildTool, toolEnvironment, type CompiledLibrary } from '../build/node-tool.ts';
+import { compareVersions, requiredVersion, type Toolchain } from '../build/node-toolchain.ts';
 import { LOGGING_FUNCTION } from '../build/source-text.ts';
 import type { RecordedCode } from './code-tables.ts';
 
@@ -17,12 +14,6 @@ export interface InstrumentedCode {
   readonly code: RecordedCode;
   /** The instrumented files and the recorder, by their path relative to the root of the labs. */
   readonly sources: ReadonlyMap<string, string>;
-}
-
-/** A version of Go's library that a native build has compiled, and the flags of that build. */
-export interface CompiledLibrary {
-  readonly overlay: Overlay;
-  readonly flags: readonly string[];
 }
 
 /** The package of recorder/, relative to the root of the labs. */
@@ -43,16 +34,18 @@ export async function instrumentForRecording(
   sources: ReadonlyMap<string, string>,
   names: readonly string[],
   toolchain: Toolchain,
-  library: CompiledLibrary = { overlay: new Map(), flags: [] },
+  library?: CompiledLibrary,
 ): Promise<InstrumentedCode> {
   const others = [...sources.keys()].filter(
     (name) => !names.includes(name) && !/^vendor\/|_test\.go$/.test(name),
   );
   const withText = (name: string): object => ({ path: name, text: sources.get(name) });
-  const program = await buildInstrumenter(toolchain, library);
-  // A seed would turn on the scheduler in the patched library.
-  const env = { ...process.env, FAULTLAB_SEED: undefined };
-  const running = promisify(execFile)(program, { env, maxBuffer: 1 << 28 });
+  const program = await buildTool(
+    'framework/go/record/instrumenter',
+    'the tool that records your code',
+    { toolchain, library },
+  );
+  const running = promisify(execFile)(program, { env: toolEnvironment(), maxBuffer: 1 << 28 });
   running.child.stdin!.end(
     JSON.stringify({
       sources: names.map(withText),
@@ -104,39 +97,4 @@ export function recordingFlags({ modFolder, name }: LabModule): string[] {
   const version = requiredVersion(path.join(modFolder, 'go.mod')) ?? '1.16';
   const isOld = compareVersions(version, GENERICS_SINCE) < 0;
   return isOld ? [`-gcflags=${name}/...=-lang=go${GENERICS_SINCE}`] : [];
-}
-
-/** Returns the path of the program in instrumenter/, which is compiled on its first use. */
-async function buildInstrumenter(
-  { version, architecture }: Toolchain,
-  library: CompiledLibrary,
-): Promise<string> {
-  const source = packageFile('framework/go/record/instrumenter');
-  const files = readdirSync(source).toSorted();
-  const texts = files.map((file) => readFileSync(path.join(source, file), 'utf8'));
-  const folder = await cachedFolder(hashOf([version, ...texts]), async (output) => {
-    const workFolder = path.join(output, 'work');
-    mkdirSync(workFolder);
-    const overlay = overlayFlags(copyOverlay(library.overlay, workFolder), workFolder);
-    const flags = [...overlay, ...library.flags, '-ldflags=-s -w', '-trimpath'];
-    const variables = {
-      ...NATIVE_TARGET,
-      GOARCH: architecture,
-      GO111MODULE: 'off',
-      GOTMPDIR: workFolder,
-    };
-    const go = async (...command: string[]): Promise<string> =>
-      (await runGo([...command, ...flags, ...files], source, variables)).stdout;
-    await withProgress(
-      {
-        purpose: 'the tool that records your code',
-        workFolder,
-        listPackages: () => go('list', '-deps'),
-      },
-      go('build', '-o', path.join(output, 'instrumenter.exe')),
-    );
-    rmSync(workFolder, { recursive: true });
-    return true;
-  });
-  return path.join(folder!, 'instrumenter.exe');
 }

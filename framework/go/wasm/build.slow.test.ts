@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { replaceImports } from '../build/imports.ts';
+import { functionsIn } from '../build/source-text.ts';
+import { loopsIn } from '../testing/node-loop-finder.ts';
 import { instrument } from './instrument.ts';
 import { findModule } from '../build/node-module.ts';
 import { buildModule } from './node-build.ts';
@@ -28,12 +30,35 @@ test('only import declarations are rewritten', () => {
   expect(result).toBe(source.replace('s "sync"', ' s "locks"'));
 });
 
-test('loops are instrumented in code, but not in strings or comments', () => {
-  const inert = 'var s = `\nfor {\n`\n/*\ngoto end\n*/\n';
-  expect(instrument(`package a\n${inert}`, 'host')).toBe(`package a\n${inert}`);
-  expect(instrument('package a\nfunc f() {\n\tfor s != "x" {\n\t}\n}', 'host')).toMatch(
-    '"x" { faultlab.Loop();',
-  );
+test
+  .skipIf(!hasGo)
+  .each([
+    'var s = `\nfor {\n`\n/*\ngoto end\n*/\n',
+    'func f() { for s != "x" {<> } }',
+    'func f() { for _, c := range []chan<- int{a} {<> } }',
+    'func f() { for _, n := range [] int{1} {<> } }',
+    'func f() { for k := range map[string] int{"a":1} {<> } }',
+    'func f() { for func() bool { for {<> } }() {<> } }',
+    'func f() { for größe != "🦊" {<> for {<> } } }',
+    'func f() { for { "a syntax error } }',
+  ])('loops are instrumented as in %j', (expected) => {
+  const source = `package a\n${expected.replaceAll('<>', '')}`;
+  const marked = instrument(source, loopsIn(source), 'host').replaceAll(' faultlab.Loop();', '<>');
+
+  expect(marked.slice(marked.indexOf('\n') + 1)).toBe(expected);
+});
+
+test('generic functions and the methods of generic types are listed', () => {
+  const source = `package a
+func Max[T interface{ ~int | ~[]byte }](a, b T) T { return a }
+func (s *Set[T]) Add(v T) {
+	func(k T) map[T]int { return nil }(v)
+}`;
+
+  expect(functionsIn(source)).toMatchObject([
+    { name: 'Max', parameters: 'a, b T', body: 'returna' },
+    { name: 'Add', receiver: 'Set' },
+  ]);
 });
 
 test('the hash covers imported packages next to src/', () => {

@@ -2,7 +2,7 @@
  * Adds preemption points to Go source code. Go's scheduler cannot preempt a goroutine in
  * WebAssembly, so a busy loop would block the simulator forever. See shims/host/loop.go.
  */
-import { beforeEachJump, loopsIn, withInsertions, type Insertion } from '../build/loops.ts';
+import { beforeEachJump, withInsertions, type Insertion, type Loop } from '../build/loops.ts';
 import { functionsIn, maskCommentsAndLiterals } from '../build/source-text.ts';
 
 const PACKAGE_CLAUSE = /\bpackage\s+\w+/;
@@ -12,12 +12,12 @@ const PACKAGE_CLAUSE = /\bpackage\s+\w+/;
  * added, so line numbers in stack traces match the student's file.
  * @param hostPackage the import path of the package that defines `Loop`
  */
-export function instrument(source: string, hostPackage: string): string {
+export function instrument(source: string, loops: readonly Loop[], hostPackage: string): string {
   const code = maskCommentsAndLiterals(source);
   const clause = PACKAGE_CLAUSE.exec(code);
   if (clause === null) return source;
   const calls = [
-    ...loopsIn(code).map(({ bodyStart }): Insertion => [bodyStart, ' faultlab.Loop();']),
+    ...loops.map(({ bodyStart }): Insertion => [bodyStart, ' faultlab.Loop();']),
     ...beforeEachJump(code, 'faultlab.Loop();'),
     ...(/\smr$/.test(clause[0]) ? workerHooks(source) : []),
   ];

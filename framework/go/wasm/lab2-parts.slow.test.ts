@@ -18,8 +18,10 @@ test.each([
   writeFileSync(path.join(root, 'kvsrv1/lock/lock.go'), `package lock\nfunc ${make}() {}\n`);
   const module = findModule(root);
 
-  expect([...createOverlay(module).keys()].some((name) => name.endsWith('lab4/lock.go'))).toBe(
-    isCalled,
-  );
+  expect(
+    [...createOverlay(module, (files) => files.map(() => [])).keys()].some((name) =>
+      name.endsWith('lab4/lock.go'),
+    ),
+  ).toBe(isCalled);
   expect(lab2Notes(module, 'lab4')).toEqual(notes);
 });

@@ -10,8 +10,9 @@ import { Borrower } from './borrower.ts';
 import { cacheFolder, cachedFolder } from '../build/node-cache.ts';
 import { passedVariables } from './node-environment.ts';
 import { idCounterFiles } from './node-counters.ts';
+import { loadLoopFinder, type LoopFinder } from '../build/node-loops.ts';
 import { sourcesOf, type Lab, type LabModule } from '../build/node-module.ts';
-import { createOverlay, readTesterFiles, rewriteSource } from './node-overlay.ts';
+import { createOverlay, readTesterFiles, rewriteSources } from './node-overlay.ts';
 import { buildWithOverlay, withModuleImports, type Overlay } from '../build/node-overlay-build.ts';
 import { patchedLibrary, usesSpareMemory } from './node-patches.ts';
 import { hashSources, trackEdits } from '../build/node-build-inputs.ts';
@@ -49,6 +50,7 @@ export interface Program {
 interface Recipe {
   readonly toolchain: Toolchain;
   readonly overlay: Overlay;
+  readonly findLoops: LoopFinder;
   /** The contents of the course's test files, by their path relative to the module root. */
   readonly testerFiles: ReadonlyMap<string, string>;
   /** The cache folder for the result. Its name is a hash of all inputs. */
@@ -65,9 +67,10 @@ export async function recipeOf(
   isRecorded: boolean = false,
 ): Promise<Recipe> {
   const toolchain = await findToolchain(module.root);
+  const findLoops = await loadLoopFinder({ toolchain });
   const isOutdated = trackEdits(module);
   const overlay = new Map([
-    ...createOverlay(module),
+    ...createOverlay(module, findLoops),
     ...idCounterFiles(module),
     ...patchedLibrary(toolchain),
   ]);
@@ -83,7 +86,7 @@ export async function recipeOf(
     hash.update(`${file.replace(module.modFolder ?? module.root, '')}\0${text ?? ''}\0`);
   }
   const folder = path.join(cacheFolder(), hash.digest('hex').slice(0, 24));
-  return { toolchain, overlay, testerFiles, folder, isOutdated, recorded };
+  return { toolchain, overlay, findLoops, testerFiles, folder, isOutdated, recorded };
 }
 
 /** Changes an overlay so that the program records the solution's code. */
@@ -191,9 +194,9 @@ async function buildInto(
   const borrower = new Borrower(testerFiles);
   let errors = await compile(overlay);
   while (errors !== undefined && borrower.borrowMissing(errors)) {
-    const borrowed = borrower.files().map(([file, text]): [string, string] => {
-      return [path.join(module.root, file), rewriteSource(module, file, text)];
-    });
+    const borrowed = rewriteSources(module, borrower.files(), recipe.findLoops).map(
+      ([file, text]): [string, string] => [path.join(module.root, file), text],
+    );
     errors = await compile(new Map([...overlay, ...borrowed]));
   }
   if (recipe.isOutdated()) return false;

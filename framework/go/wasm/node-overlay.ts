@@ -9,6 +9,7 @@ import { declaredNames, removeDeclarations } from '../build/declarations.ts';
 import { withSwitchesOn } from '../build/log-switches.ts';
 import { replaceImports, type GoImport } from '../build/imports.ts';
 import { instrument } from './instrument.ts';
+import type { LoopFinder } from '../build/node-loops.ts';
 import { filesOf, sourcesOf, type LabModule } from '../build/node-module.ts';
 import { withModuleImports, type Overlay } from '../build/node-overlay-build.ts';
 import { goFilesIn, readPackage } from '../build/node-sources.ts';
@@ -60,31 +61,40 @@ export function readTesterFiles(module: LabModule): Map<string, string> {
 }
 
 /** Creates the overlay for the files of a module. node-patches.ts adds the standard library. */
-export function createOverlay(module: LabModule): Overlay {
+export function createOverlay(module: LabModule, findLoops: LoopFinder): Overlay {
   const overlay = new Map<string, string | undefined>();
+  const originals = new Map<string, string>();
   for (const file of sourcesOf(module)) {
     const absolute = path.join(module.root, file);
     if (isTesterFile(file)) overlay.set(absolute, undefined);
-    else if (!/^(main|vendor)\//.test(file)) {
-      const source = readFileSync(absolute, 'utf8');
-      const rewritten = rewriteSource(
-        module,
-        file,
-        withSwitchesOn(source, file, module.logSwitches),
-      );
-      if (rewritten !== source) overlay.set(absolute, rewritten);
-    }
+    else if (!/^(main|vendor)\//.test(file)) originals.set(file, readFileSync(absolute, 'utf8'));
   }
+  const switched = [...originals].map(([file, source]): [string, string] => [
+    file,
+    withSwitchesOn(source, file, module.logSwitches),
+  ]);
+  for (const [file, source] of rewriteSources(module, switched, findLoops))
+    if (source !== originals.get(file)) overlay.set(path.join(module.root, file), source);
   for (const [file, source] of readShims(module)) overlay.set(path.join(module.root, file), source);
   return overlay;
 }
 
-/** Redirects the imports of a student's file to the shims, and instruments its loops. */
-export function rewriteSource(module: LabModule, file: string, source: string): string {
-  const redirected = replaceImports(withModuleImports(source, file, module), (imported) =>
-    toShimImport(module, source, imported),
+/** Redirects the imports of a student's files to the shims, and instruments their loops. */
+export function rewriteSources(
+  module: LabModule,
+  files: readonly (readonly [file: string, source: string])[],
+  findLoops: LoopFinder,
+): [file: string, source: string][] {
+  const redirected = files.map(([file, source]) =>
+    replaceImports(withModuleImports(source, file, module), (one) =>
+      toShimImport(module, source, one),
+    ),
   );
-  return instrument(redirected, `${module.name}/faultlab/host`);
+  const host = `${module.name}/faultlab/host`;
+  return findLoops(redirected).map((loops, i) => [
+    files[i]![0],
+    instrument(redirected[i]!, loops, host),
+  ]);
 }
 
 function toShimImport(module: LabModule, source: string, imported: GoImport): GoImport | undefined {
