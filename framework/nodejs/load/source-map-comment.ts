@@ -29,7 +29,8 @@ export function sourceMapComment(
       ownFiles && parsed.sources.flatMap((source, i) => (ownFiles.includes(source) ? [] : [i])),
   });
   const data = Buffer.from(json).toString('base64');
-  return `\n//# sourceMappingURL=data:application/json;base64,${data}`;
+  // In one literal, Vite would take this comment for the source map of this file.
+  return ['\n//#', `sourceMappingURL=data:application/json;base64,${data}`].join(' ');
 }
 
 /** Returns the text of a user's file, or null to let the debugger load the file on demand. */
