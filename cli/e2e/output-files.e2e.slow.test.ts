@@ -255,6 +255,32 @@ test("an upgrade on a full disk leaves the project's files", () => {
   expectFailedWrite(UPGRADE, 'package.json');
 });
 
+describe("an output in a submission's folder", () => {
+  const CLASS = GRADE.replace('solution', 'other solution');
+  beforeEach(() => fs.cpSync(at('solution'), at('other'), { recursive: true }));
+
+  test.each([
+    `${CLASS} --csv`,
+    `${CLASS.replace('solution', 'solution/raft.ts')} --reporter=junit`,
+    `${GRADE} --reporter=gradescope`,
+    `${GRADE} --unknown --reporter=gradescope`,
+  ])("does not replace a student's data file: %s", async (line) => {
+    const message = line.includes('--unknown') ? '--unknown' : 'may be a part of the submission';
+    await expectRefusal(`${line}=solution/settings.json`, message);
+  });
+
+  test.each([
+    `${CLASS} --csv=solution/a --reporter=junit=solution/b --reporter=html=solution/c`,
+    `${GRADE} --reporter=gradescope=solution/a`,
+  ])('replaces an earlier output: %s', async (line) => {
+    const { code } = await faultlab(line);
+    fs.appendFileSync(at('solution/a'), 'earlier');
+
+    expect((await faultlab(line)).code).toBe(code);
+    expect(read('solution/a')).not.toMatch(/earlier$/);
+  });
+});
+
 test('a table does not replace an archive that has no extension', async () => {
   write('upload', zipOf([{ name: 'lock.ts' }]));
   await expectRefusal(`${GRADE} --csv upload`, 'upload is an archive');

@@ -1,6 +1,7 @@
 /** Leaves results for Gradescope after an error, even one in the command's arguments. */
 import { unscoredResults } from '../../tools/grade/report/node-gradescope.ts';
 import { writeFile } from '../../framework/harness/files/node-write-file.ts';
+import { rejectSubmittedOutputs } from '../commands/grade/class/submitted-outputs.ts';
 import { checkOutputs } from '../options/output-options.ts';
 import { rejectIfRead } from '../../framework/harness/files/node-outputs.ts';
 
@@ -16,6 +17,7 @@ export function writeGradescopeError(
   try {
     rejectIfRead(file);
     checkOutputs([{ option: '--reporter gradescope', file }], words);
+    rejectSubmittedOutputs(words);
     writeFile(file, unscoredResults(`faultlab: ${message}`));
   } catch {
     // The first error may be that this file cannot be written.

@@ -19,6 +19,7 @@ import { limitPrinting } from '../../../framework/harness/workers/node-thread.ts
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { gradeClass, type ClassJob } from './class/grade-class.ts';
 import { listSubmissions } from './class/list-submissions.ts';
+import { rejectSubmittedOutputs } from './class/submitted-outputs.ts';
 import { findSolution, hasArchiveContent } from '../../../tools/grade/class/submissions.ts';
 import { keptFolder } from '../../../tools/grade/class/kept.ts';
 import { grade } from '../../../tools/grade/solution/grade-file.ts';
@@ -98,21 +99,23 @@ export async function gradeCommand(
   }
   const project = named.length === 0 && options.impl === undefined ? projectSolution() : undefined;
   const files = project === undefined ? named : [project];
+  const solutions = [...files, ...(options.impl ?? [])];
+  // Gradescope's reporter writes its file as soon as it is created.
+  if (gradescopeFile(options) !== undefined) rejectSubmittedOutputs(listSubmissions(solutions));
   const interrupted = onInterrupt();
   const round = (signal: AbortSignal, read: typeof storedFailures): Promise<number> =>
     withReporter(options, signal, (reporter) =>
       gradeOnce(files, { options, interrupted: signal, reporter }, read),
     );
   if (options.watch !== true) return await round(interrupted, storedFailures);
-  const watched = [...files, ...(options.impl ?? [])];
-  if (watched.length !== 1 || !existsSync(watched[0]!)) {
+  if (solutions.length !== 1 || !existsSync(solutions[0]!)) {
     throw new UsageError('--watch needs exactly one solution, as a file or folder that exists');
   }
   const labs = parseLabs(packs, options.lab ?? []);
-  if (await wantsScreen(watched[0]!, labs, options)) {
+  if (await wantsScreen(solutions[0]!, labs, options)) {
     const { seeds, count = seeds === undefined ? DEFAULT_COUNT : undefined, reference } = options;
     const jobs = options.jobs === undefined ? undefined : jobsFor(options, Infinity);
-    const solution = { name: watched[0]!, file: watched[0]!, pack: undefined, labs, reference };
+    const solution = { name: solutions[0]!, file: solutions[0]!, pack: undefined, labs, reference };
     const limits = { range: seedRange({ seeds, count }), timeoutMs: parseTimeout(options.timeout) };
     const job = { ...solution, ...limits, requiresLabs: labs.length > 0, jobs, maxExplained: 0 };
     return await watchCourse({ ...job, shrinks: options.shrink }, interrupted);
@@ -124,7 +127,7 @@ export async function gradeCommand(
     return [...seen.values()];
   };
   const read = options.onlyFailed === true ? failuresSoFar : storedFailures;
-  return await watchRounds(watched, interrupted, (ended) => round(ended, read));
+  return await watchRounds(solutions, interrupted, (ended) => round(ended, read));
 }
 
 async function gradeOnce(
@@ -150,6 +153,7 @@ async function gradeOnce(
   const timeoutMs = parseTimeout(options.timeout);
   const names = listSubmissions(patterns);
   const isPublished = checkGradescope(options, names);
+  if (names.length > 1) rejectSubmittedOutputs(names);
   if (names.length > 1 && options.lab === undefined) {
     throw new UsageError(
       `grade: ${names.length} solutions need --lab, so that all get the same tests; for ` +

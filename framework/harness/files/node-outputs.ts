@@ -31,6 +31,11 @@ export function isOutput(file: string): boolean {
   return outputAt(file) !== undefined;
 }
 
+/** Returns the declared outputs that existed when the command started, by their real paths. */
+export function existingOutputs(): ReadonlyMap<string, Output> {
+  return outputs;
+}
+
 /** Records that the command reads these files, which need not exist. It never throws. */
 export function recordReads(files: readonly string[]): void {
   for (const file of files) {
