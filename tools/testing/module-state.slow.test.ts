@@ -56,6 +56,10 @@ test.each<[string, Store]>([
   ['a variable', { top: 'let data;', set: 'data = v', get: 'data' }],
   ['a field', { top: 'const data = { v: 0 };', set: 'data.v = v', get: 'data.v' }],
   ['a copied list', { top: 'let data = [];', set: 'data = [...data, v]', get: 'data[0]' }],
+  [
+    'a default of a reload',
+    { top: 'let data;', start: 'data = { data }.data', set: 'data = v', get: 'data' },
+  ],
   ['a shorthand', { top: 'let data;', set: 'data = v', get: '({ data }).data' }],
   [
     'a nested map',
@@ -108,6 +112,10 @@ test.each<[string, Store]>([
     { top: 'const math = { add: (a, b) => a + b };', start: 'if (!math.add(1, 2)) return' },
   ],
   ['reloaded state', { top: 'let data;', start: `data = ${SAVED}`, set: 'data = v', get: 'data' }],
+  [
+    'state that is reloaded from a field of the same name',
+    { top: 'let data;', start: `data = { data: ${SAVED} }.data`, set: 'data = v', get: 'data' },
+  ],
   [
     'a reloaded field',
     {

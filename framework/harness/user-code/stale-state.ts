@@ -97,9 +97,7 @@ function useOf(change: Change, id: Identifier, field: string, path: readonly Any
   const { node, target } = change;
   if (node.type === 'AssignmentExpression' && node.operator === '=') {
     const isPart = target.type === 'MemberExpression' && (target.object !== id || target.computed);
-    let isDerived = false;
-    walk(node.right, (one) => (isDerived ||= one.type === 'Identifier' && one.name === id.name));
-    return isPart || isDerived ? 'write' : 'reset';
+    return isPart || readsVariable(node.right, id.name, node) ? 'write' : 'reset';
   }
   const method = node.type === 'CallExpression' ? keyName(node.callee) : undefined;
   const isWhole = target === id || (field !== '' && 'object' in target && target.object === id);
@@ -108,6 +106,21 @@ function useOf(change: Change, id: Identifier, field: string, path: readonly Any
   const isIncidental = path.at(-1)!.type === 'ArrowFunctionExpression' && !('prefix' in node);
   const isAdded = isIncidental && /^(push|add|set|)$/.test(method ?? '');
   return isAdded || isUnused(node, path) ? 'write' : 'update';
+}
+
+/** Returns true if an expression reads a variable. A field of the same name does not count. */
+function readsVariable(expression: AnyNode, name: string, parent: AnyNode): boolean {
+  let isRead = false;
+  const visit = (node: AnyNode, path: readonly AnyNode[]): void => {
+    if (node.type !== 'Identifier' || node.name !== name) return;
+    const above = path.at(-1)!;
+    const isField =
+      (above.type === 'MemberExpression' && above.object !== node && !above.computed) ||
+      (above.type === 'Property' && above.value !== node && !above.computed);
+    isRead ||= !isField;
+  };
+  walk(expression, visit, [parent]);
+  return isRead;
 }
 
 /** Returns true if the value of an expression is discarded. */
