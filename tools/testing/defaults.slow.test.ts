@@ -99,6 +99,9 @@ describe('a Node.js program', () => {
     'sets-code.mjs': 'process.exitCode = 1;',
     'succeeds.mjs': 'setTimeout(() => process.exit(0), 10);',
     'stops.mjs': "process.on('SIGTERM', () => process.exit(1)); setInterval(() => {}, 10);",
+    'verifies.mjs': `import fs from 'node:fs';
+      fs.writeFileSync('f', 'x', { flush: true });
+      setTimeout(() => fs.readFileSync('f', 'utf8') === 'x' || process.exit(1), 50);`,
     'writes.mjs': "import fs from 'node:fs'; setTimeout(() => fs.writeFileSync('f', 'x'), 10);",
   });
   const running = (name: string, options?: NodeProgramOptions): Scenario =>
@@ -125,6 +128,8 @@ describe('a Node.js program', () => {
     ['succeeds.mjs', undefined],
     ['stops.mjs', { kind: 'terminate', atMs: 20, graceMs: 50 }],
     ['writes.mjs', { kind: 'disk-full', atMs: 5 }],
+    ['verifies.mjs', undefined],
+    ['verifies.mjs', { kind: 'bit-rot', atMs: 0, ppm: 1_000_000 }],
   ])('%s may end under %j', async (name, fault) => {
     const faults = fault && [{ id: 'fault', node: 'node', ...fault } as FaultAction];
     expect(await verdictOf(running(name), faults)).toBe('pass');
