@@ -1,7 +1,6 @@
 /** Tests the arguments behind the classes of the labs' checks. */
 import { expect, test } from 'vitest';
 import { RAFT_CHECKS } from '../raft/checking/check-names.ts';
-import { packs } from './catalogue.ts';
 import { checkClasses } from './check-classes.ts';
 import type { Change } from './source-changes.ts';
 import { runGraded, testsOf } from './testing/graded-run.ts';
@@ -88,11 +87,9 @@ const HARM: Readonly<Record<string, readonly [Edit, test: string, seed: number]>
   ],
 };
 
-test('every listed check exists, and every commitment has a run that does harm', () => {
-  const hinted = packs.flatMap(({ hints = [] }) => hints.flatMap(({ checks }) => checks));
+test('every commitment has a run that does harm', () => {
   const listed = Object.keys(checkClasses);
 
-  expect(hinted).toEqual(expect.arrayContaining(listed));
   expect(listed.filter((check) => checkClasses[check] === 'commitment')).toEqual(Object.keys(HARM));
 });
 

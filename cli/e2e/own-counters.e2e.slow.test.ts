@@ -18,7 +18,7 @@ writeFileSync(
 );
 const SWEEP = 'sweep raft --servers 3 --time 1s --rate 10 --count 2 --jobs 1';
 
-test("--metrics reports the sums of a user's counters and probes, also of a saved sweep", async () => {
+test("--metrics reports a user's counters and probes, also of a saved sweep", async () => {
   const { out } = await run(`${SWEEP} --impl counting.ts --metrics`, { cwd });
   const saved = await run('report show --json', { cwd });
 
@@ -28,8 +28,8 @@ test("--metrics reports the sums of a user's counters and probes, also of a save
 });
 
 test('they can be columns, in which other code has 0', async () => {
-  const line = `${SWEEP} --vary impl=counting.ts,reference --measure starts,myPathRan --csv runs.csv`;
-  const { out } = await run(line, { cwd });
+  const line = `${SWEEP} --vary impl=counting.ts,reference --measure starts,myPathRan`;
+  const { out } = await run(`${line} --csv runs.csv`, { cwd });
 
   expect(out).toMatch(/counting\.ts +pass +6 +3\n +reference +pass +0 +0\n/);
   const [heading, ...rows] = readFileSync(join(cwd, 'runs.csv'), 'utf8').trim().split(/\r?\n/);

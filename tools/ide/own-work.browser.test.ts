@@ -54,7 +54,7 @@ describePages('the work in the page of the labs', (pages) => {
     return await openTab(profile, part);
   }
 
-  test("the receiver of a shrunk failure sees the sender's card, and keeps their own work", async () => {
+  test("a shrunk failure's receiver sees the sender's card, and keeps their work", async () => {
     const cardOf = (page: Page): Promise<string[]> =>
       page.locator('.report :is(.card h2, .reason, .frame, .timeline, .state)').allInnerTexts();
     const sender = await visit('2');

@@ -6,7 +6,7 @@ import type { Pack } from '../../framework/harness/pack/pack.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 
-export { faultsFor } from './faults-for.ts';
+export { faultsFor } from './node-faults-for.ts';
 export { loadImplementation, withInvariants } from './node-loader.ts';
 export { overSeeds } from './over-seeds.ts';
 export { withCluster, type LabClusters, type LabOptions } from './with-cluster.ts';

@@ -33,7 +33,7 @@ describePages('the page of a failure', (pages) => {
     return await page.locator('.details > pre').innerText();
   };
 
-  test("has the shrunk run's command, the report's sentences, and the user's invariant", async () => {
+  test("has the shrunk run's command, the report's text, and the user's invariant", async () => {
     const cwd = folderWith('LICENSE');
     writeFileSync(join(cwd, 'lag.ts'), LAG);
     const options = '--servers 3 --partition leader@1s..3s --time 4s --rate 20 --invariants lag.ts';

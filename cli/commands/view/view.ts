@@ -279,7 +279,7 @@ function pageOf(
   };
 }
 
-/** Keeps the user's absolute paths out of the plan that a page offers, since pages are passed on. */
+/** Keeps the user's absolute paths out of a page's plan, because pages are passed on. */
 function forDownload({ plan, ...report }: PageReport): PageReport {
   return {
     ...report,

@@ -34,7 +34,7 @@ export interface ClusterPanel {
   readonly caption?: string | undefined;
   readonly isForLessons?: boolean | undefined;
   readonly contents: Track;
-  /** For a log of a failed run, its content at the failure around the index that the check names. */
+  /** For a log of a failed run, its last content around the index that the check names. */
   readonly atFailure?: string | undefined;
 }
 

@@ -7,7 +7,7 @@ import { describedRun, inputsOf, isFullLab, ownFilesOf, type ShownRun } from './
 
 const MAX_FAILURE_BYTES = 20e6;
 
-/** Returns true, and says so, if the page shows a received failure instead of the student's work. */
+/** Returns true, and says so, if the page shows a received failure and not the user's work. */
 function rejectIfReceived(ide: Ide, action: string): boolean {
   if (ide.state.received === undefined) return false;
   ide.notify(
@@ -16,7 +16,7 @@ function rejectIfReceived(ide: Ide, action: string): boolean {
   return true;
 }
 
-/** Saves the five labs as a project. The first exercise and lab 0 are added once they are started. */
+/** Saves the five labs as a project. The first exercise and lab 0 are added once started. */
 export async function exportProject(ide: Ide): Promise<void> {
   if (rejectIfReceived(ide, 'exported')) return;
   const { data, state } = ide;
