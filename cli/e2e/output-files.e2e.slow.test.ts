@@ -281,6 +281,22 @@ describe("an output in a submission's folder", () => {
   });
 });
 
+test.each([
+  ['check --html', 'saved/history.jsonl', 'first.jsonl'],
+  ['view --no-open --out', 'regressions/moved.json', 'first.json'],
+  ['replay --perfetto', 'regressions/moved.json', 'first.json'],
+])('%s does not replace the first match of a pattern', async (line, input, first) => {
+  write(first, read(input));
+  await expectRefusal(`${line} ${first} ${input}`, `${first} looks like an input, as ${input} is`);
+});
+
+test('a trace replaces an earlier one, although a plan has the same extension', async () => {
+  const line = 'replay saved/plan.json --perfetto trace.json';
+  await faultlab(line);
+
+  expect((await faultlab(line)).code).toBe(0);
+});
+
 test('a table does not replace an archive that has no extension', async () => {
   write('upload', zipOf([{ name: 'lock.ts' }]));
   await expectRefusal(`${GRADE} --csv upload`, 'upload is an archive');

@@ -1,9 +1,12 @@
 /** Declares the options that name an output file, and checks them before a command starts. */
+import { closeSync, openSync, readSync } from 'node:fs';
+import { extname } from 'node:path';
 import { Option, type Command } from 'commander';
 import { destinationOf } from '../../framework/harness/files/node-destination.ts';
 import {
   checkReads,
   declareOutputs,
+  existingOutputs,
   recordReads,
   type Output,
 } from '../../framework/harness/files/node-outputs.ts';
@@ -35,6 +38,7 @@ export function checkOutputOptions(command: Command): void {
     file,
   }));
   checkOutputs([...named, ...reports], namedInputs(command));
+  for (const output of existingOutputs().values()) rejectLikeOperand(output, command.args);
 }
 
 /**
@@ -71,6 +75,25 @@ function rejectValuable({ option, file }: Output, realPath: string): void {
     `${option}: ${file} looks like ${what}, and would be replaced; put the name of the output ` +
       `directly after ${option.split(' ')[0]}, or remove that file`,
   );
+}
+
+/** With `--html *.jsonl`, the value of the option has the same extension as the operands. */
+function rejectLikeOperand({ option, file }: Output, operands: readonly string[]): void {
+  const extension = extname(file);
+  const operand = operands.find((one) => extension !== '' && extname(one) === extension);
+  if (operand === undefined || isEmptyOrTrace(file)) return;
+  throw new UsageError(
+    `${option}: ${file} looks like an input, as ${operand} is, and would be replaced; put the ` +
+      `name of the output directly after ${option.split(' ')[0]}, or remove that file`,
+  );
+}
+
+/** A Perfetto trace is the only output that shares its extension with the command's input. */
+function isEmptyOrTrace(file: string): boolean {
+  const [start, opened] = [Buffer.alloc(1 << 16), openSync(file, 'r')];
+  const size = readSync(opened, start);
+  closeSync(opened);
+  return size === 0 || start.includes('"traceEvents":');
 }
 
 /** Returns the values of the other arguments and options that take files. */
