@@ -117,6 +117,12 @@ test('the first failure is printed while the sweep runs, and Ctrl-C explains it'
   expect(code).toBe(130);
 });
 
+test('a sweep that ends with its first failure names it before the report', async () => {
+  const { out } = await run('sweep kv --impl bad-lock.ts --bail --jobs 1', { cwd });
+
+  expect(out).toMatch(/^Seed \d+ of \S+ has failed\.\n\nVIOLATION/);
+});
+
 test.each([
   ['no-lock.ts', 'the solution does not export makeLock'],
   ['stub-lock.ts', 'lab 2 is not written yet'],

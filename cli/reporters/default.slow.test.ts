@@ -29,7 +29,7 @@ test("a log gets the command of a sweep's first failure while the sweep continue
   const logged = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const repro = 'npx faultlab run a --seed 7';
   const failure = { seed: '7', verdict: 'violation', expected: 'pass', events: 9, repro };
-  defaultReporter().onFirstFailure?.(failure as RunResult);
+  defaultReporter().onFirstFailure?.(failure as RunResult, true);
   vi.advanceTimersByTime(5000);
 
   expect(logged).toHaveBeenCalledWith(`running: the sweep, after the failure of ${repro}\n`);

@@ -44,9 +44,9 @@ export function dotReporter(hasMetrics: boolean = false): Reporter {
   return {
     onSweepStart: ({ scenario, seeds }) => print(`${scenario}  ${seeds}`),
     onRun: (result) => dots.add(isAsExpected(result) ? undefined : result.verdict),
-    onFirstFailure(result) {
+    onFirstFailure(result, isContinued) {
       dots.end();
-      print(firstFailureText(result, textWidth()));
+      print(firstFailureText(result, isContinued, textWidth()));
     },
     onSweepEnd({ summary, folders }) {
       dots.end();

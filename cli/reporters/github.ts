@@ -24,7 +24,8 @@ const MAX_SUMMARY_LENGTH = 340_000;
 export function githubReporter(hasMetrics: boolean = false): Reporter {
   const resume = suspendWorkflowCommands();
   return {
-    onFirstFailure: (result) => print(firstFailureText(result, textWidth())),
+    onFirstFailure: (result, isContinued) =>
+      print(firstFailureText(result, isContinued, textWidth())),
     onSweepEnd: (sweep) =>
       print(sweepBlock(namedSummary(sweep), sweep.folders, textWidth(), hasMetrics)),
     onClose({ sweeps, tests, notes }) {

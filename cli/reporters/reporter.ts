@@ -37,8 +37,11 @@ export interface Reporter extends GradeListener {
   onRun?(result: RunResult, progress: Progress): void;
   /** Called with each run of another test, after the seed that it has followed. */
   onOtherRun?(run: OtherRun): void;
-  /** Called with the first failure of a running sweep, unless the sweep ends with it. */
-  onFirstFailure?(result: RunResult): void;
+  /**
+   * Called with the first failure of a sweep, before it is repeated with a trace.
+   * @param isContinued false if the sweep ends with this failure
+   */
+  onFirstFailure?(result: RunResult, isContinued: boolean): void;
   /** @param explained the failures that `onExplain` can explain afterwards. Default: none */
   onSweepEnd?(sweep: EndedSweep, explained?: readonly RunResult[]): void;
   /**
