@@ -179,6 +179,15 @@ test.each([
   expect(passText(run, 200)).toMatch(new RegExp(`outage +${label}: no answer .* from 2[\\d.]* s`));
 });
 
+test.each([{ cut: 'leader:all@1s..3s' }, { loss: '100%@1s..1.6s' }])(
+  'a pass gives the outage of %o, however short it is',
+  async (fault) => {
+    const run = await runExperiment('raft', { ...SMALL, ...fault, time: '4s' });
+
+    expect(passText(run, 200)).toMatch(/outage +\w+ \S+@1s\S+: no answer for \d/);
+  },
+);
+
 test('an outage says if it includes the start-up, which the longest wait leaves out', async () => {
   const run = await runExperiment('raft', { maxWait: '5s' });
 
