@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { falseLines } from '../framework/explain/testing/false-lines.ts';
 import type { JobReport } from '../framework/harness/job/job.ts';
 import { failureTimelineLines } from '../framework/report/text/failure-timeline.ts';
+import { showsView } from '../framework/harness/record/layer-call.ts';
 import { Registry } from '../framework/harness/pack/registry.ts';
 import type { RunResult } from '../framework/harness/judge/result.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
@@ -111,6 +112,27 @@ test('a request that is a string and has no index is not mistaken for a restore'
 
   expect(text).toContain('key new absent -> {value:y version:1}');
   expect(text).not.toContain('key old');
+});
+
+test.for([
+  ['copies its keys', 200],
+  ['returns its own table', 1000],
+] as const)('a view that %s is read around the first %i requests', async ([kind, count]) => {
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace });
+  const rows = new Map<string, { value: string; version: number }>();
+  const view = (): object => ({ entries: kind === 'copies its keys' ? new Map(rows) : rows });
+  world.addNode('s0', () => {
+    const tracing = { log: '', isRoutine: true, data: UNSHARDED };
+    const machine = new MachineTrace(world, 's0', { view }, tracing);
+    for (let i = 0; i < 1000; i++) {
+      const put = (): unknown => rows.set(`k${i}`, { value: 'x', version: 1 });
+      machine.applying({ key: `k${i}` }, i, put, () => 'OK');
+    }
+  });
+  await world.run({ untilMs: 1 });
+
+  expect(trace.records.filter(showsView).length).toBeCloseTo(count, -1);
 });
 
 test('a task has no status once the view of the coordinator throws', async () => {

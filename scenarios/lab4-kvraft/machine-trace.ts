@@ -42,8 +42,9 @@ interface Reading {
 }
 
 /**
- * If a request has no field `key`, all keys are read around it, unless there are more than this.
- * A trace would otherwise take time in proportion to the requests times the keys.
+ * Beyond this many keys, they are not all read around a request without a field `key`, and a view
+ * that copies them is not read around any request but a shard's move. A trace would otherwise take
+ * time in proportion to the requests times the keys.
  */
 const KEYS_MAX = 200;
 
@@ -63,6 +64,10 @@ export class MachineTrace {
   private readonly node: string;
   private readonly machine: object;
   private readonly tracing: CallTracing;
+  /** True if the view returns a new table each time. Undefined until that matters. */
+  private isCopying: boolean | undefined;
+  /** The number of keys at the last reading. */
+  private keyCount = 0;
 
   constructor(world: World, node: string, machine: object, tracing: CallTracing) {
     this.world = world;
@@ -93,7 +98,8 @@ export class MachineTrace {
       place: home === undefined ? undefined : { shard: home },
     };
     const limit = hasKey ? 0 : shard === undefined ? KEYS_MAX : Infinity;
-    const before = this.read(named, limit);
+    const isCostly = this.isCopying === true && this.keyCount > KEYS_MAX && limit < Infinity;
+    const before = isCostly ? undefined : this.read(named, limit);
     try {
       return run();
     } finally {
@@ -166,7 +172,12 @@ export class MachineTrace {
         size: map.size ?? [...map.keys()].length,
         status: viewed[i]!.status,
       }));
-      const isWhole = limit > 0 && sum(tables, ({ size }) => size) <= limit;
+      this.keyCount = sum(tables, ({ size }) => size);
+      if (this.keyCount > KEYS_MAX)
+        this.isCopying ??= data
+          .tablesOf(this.node, this.machine)
+          ?.some((one, i) => one?.entries instanceof Map && one.entries !== maps[i]);
+      const isWhole = limit > 0 && this.keyCount <= limit;
       const entries = new Map<string, unknown>();
       for (const key of named) entries.set(key, copyOf(maps[data.shardOf?.(key) ?? 0]?.get(key)));
       for (const map of isWhole ? maps : [])
