@@ -6,6 +6,7 @@ import { searchNearby } from '../../framework/harness/regression/nearby-plans.ts
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { describe, expect, test } from 'vitest';
 import { falseLines } from '../../framework/explain/testing/false-lines.ts';
+import { hiddenSteps } from '../../framework/explain/testing/hidden-steps.ts';
 import { packs } from '../catalogue.ts';
 import { parseRegression, type Regression } from '../../framework/harness/files/regression-file.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';
@@ -16,7 +17,7 @@ import { isReadable } from '../testing/readable-plan.ts';
 
 const registry = new Registry(packs);
 
-/** The timeline of a longer run takes seconds, so only the deep tests check it. */
+/** Every line of a longer run takes seconds to check, so only the deep tests do that. */
 const ORACLE_EVENTS = process.env['FAULTLAB_DEEP'] === '1' ? Infinity : 2500;
 
 function regressionsIn(folder: string): (Regression & { name: string })[] {
@@ -46,7 +47,8 @@ describe('the stored regressions', () => {
     if (result.class === 'safety') expect(result.subject).not.toHaveProperty('running');
     // A headline has the notation of its timeline.
     if (result.verdict === 'violation') expect(result.reason).not.toMatch(/\{"\w+":/);
-    if (result.events <= ORACLE_EVENTS) expect(falseLines(report)).toEqual([]);
+    const check = result.events <= ORACLE_EVENTS ? falseLines : hiddenSteps;
+    expect(check(report)).toEqual([]);
     // A saved plan can override what happens to individual messages. If an override matches no
     // message, the plan no longer reproduces the original run.
     expect(unmatchedOverrides).toBe(0);

@@ -1,3 +1,5 @@
+import type { TracedFailure } from '../../framework/explain/timeline/timeline.ts';
+import { Trace } from '../../sim/index.ts';
 import type { Pack } from '../../framework/harness/pack/pack.ts';
 import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
@@ -27,12 +29,18 @@ export async function proveBug(
   first: number = 1,
 ): Promise<CaughtBug[]> {
   const caught = await catchBug(pack, bug, maxSeeds, first);
-  return caught.map(({ result, ...rest }) => ({ ...rest, check: result.check ?? '' }));
+  return caught.map(({ scenario, seeds, result }) => ({
+    scenario,
+    seeds,
+    check: result.check ?? '',
+  }));
 }
 
 /** A failed run of a known bug. */
 interface BugFailure extends Omit<CaughtBug, 'check'> {
   readonly result: RunResult;
+  /** Repeats the run with a trace. */
+  traced(): Promise<TracedFailure>;
 }
 
 /** Does the work of {@link proveBug}, and returns the whole result of each failed run. */
@@ -64,7 +72,12 @@ export async function catchBug(
           `${what}: the reference implementation fails too: ${reference.result.reason}`,
         );
       }
-      caught.push({ scenario: name, seeds: seed - first + 1, result });
+      const traced = async (): Promise<TracedFailure> => {
+        const trace = new Trace();
+        const { history } = await runUnchecked(scenario, plan, { implementation, trace });
+        return { result, plan, history, focus: pack, trace: trace.toColumns() };
+      };
+      caught.push({ scenario: name, seeds: seed - first + 1, result, traced });
       break;
     }
   }

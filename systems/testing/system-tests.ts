@@ -1,5 +1,6 @@
 /** Defines the standard tests for a system's scenarios, known bugs and figures. */
 import { expect, test } from 'vitest';
+import { hiddenSteps } from '../../framework/explain/testing/hidden-steps.ts';
 import { bugsOf } from '../../framework/harness/pack/pack.ts';
 import type { JsonObject } from '../../framework/harness/define/plan.ts';
 import type { Figure, FigureCurve, Pack, Scenario } from '../../framework/harness/index.ts';
@@ -40,7 +41,7 @@ export const MAX_BUG_SEEDS = 60;
  * - Each scenario ends with its expected verdict, and performs the operations of its plans.
  * - Each variant's `chaos` passes with adverse clients and awkward inputs.
  * - Each known bug fails a run that the correct implementation passes. A safety violation has a
- *   subject, which its timeline follows.
+ *   subject, which its timeline follows. The timeline hides and moves no step that it must show.
  * - Each figure deviates from the paper when the bug in its `brokenBy` field is injected.
  */
 export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
@@ -82,6 +83,7 @@ export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
       expect(vague.map(({ reason }) => reason)).toEqual([]);
       // A headline has the notation of its timeline.
       for (const { result } of caught) expect(result.reason).not.toMatch(/\{"\w+":/);
+      expect(hiddenSteps(await caught[0]!.traced())).toEqual([]);
     },
   );
 

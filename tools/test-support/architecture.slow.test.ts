@@ -51,7 +51,7 @@ const folders: Readonly<Record<string, Folder>> = {
   },
   systems: {
     imports: ['sim', 'raft', 'mapreduce', 'porcupine-ts', 'harness'],
-    tests: ['scenarios', 'testing', 'report', 'grade'],
+    tests: ['scenarios', 'testing', 'explain', 'report', 'grade'],
   },
   go: { imports: [...labs, 'harness'], tests: ['scenarios', 'explain', 'report'] },
   scenarios: {

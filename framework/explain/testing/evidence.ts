@@ -62,16 +62,19 @@ export class Evidence {
     if (type === 'call')
       return isInEach((one) => this.isCall(line, one)) ? undefined : 'no such call';
     if (type === 'fault') return this.crashProblem(line);
-    if (type === 'change' && !isInLoop && !this.hasValues(line)) return 'wrong value';
-    if (type === 'change' && !this.hasFile(line, cited)) return 'no such write';
-    if (
-      type === 'change' &&
-      !hasItems(
-        text,
-        own.flatMap((one) => viewChangeOf(one) ?? []),
+    if (type === 'change') {
+      const [change = '', reply] = text.split(/; (?:later replies|replies|has replied)(?= )/);
+      if (!isInLoop && !this.hasValues({ ...line, text: change })) return 'wrong value';
+      if (!this.hasFile(line, cited)) return 'no such write';
+      if (
+        !hasItems(
+          change,
+          own.flatMap((one) => viewChangeOf(one) ?? []),
+        )
       )
-    )
-      return 'no such change of a view';
+        return 'no such change of a view';
+      if (reply !== undefined && !this.hasReply(reply, event)) return 'wrong reply';
+    }
     const caused = isInLoop ? events : [event];
     return caused.every((at) => this.hasCause(line.cause, at)) ? undefined : 'wrong cause';
   }
@@ -104,11 +107,6 @@ export class Evidence {
     const names =
       laterEvents.length > 0 ? calls.map((call) => call.replace(/ [{["'<].*/s, '')) : [];
     const start = after(text, ['misses ', 'receives ']);
-    const isWhole =
-      after(
-        start,
-        calls.map((call) => `${call} from `),
-      ) !== undefined;
     const senders = after(
       start,
       [...calls, ...names].map((call) => `${call} from `),
@@ -120,7 +118,7 @@ export class Evidence {
     const hasReply = reply?.payload !== undefined && quote(reply.payload) !== '{}';
     const result = hasReply ? afterVerb(': replies', reply.payload) : '';
     const end = rest.replace(/^ \((?!lost|reply )[^)]*\)/, '').replace(/^: later /, ': ');
-    const fate = after(end, isWhole ? [result] : [result, '']);
+    const fate = after(end, [result]);
     if (fate === undefined || !/^($| \(|, |: no reply|: has no)/.test(fate)) return false;
     const back = reply === undefined ? [] : this.byMessage.get(messageKey(reply))!;
     const isReplyLost =
@@ -259,6 +257,16 @@ export class Evidence {
       (verb === 'renames it to') === own.some(({ label }) => label === 'rename') &&
       (verb !== 'appends to' || own.every(({ label }) => label === 'append'))
     );
+  }
+
+  /** Returns true if a text starts with the reply to a request that has led to the event. */
+  private hasReply(text: string, event: number): boolean {
+    for (let at = this.byEvent.get(event)?.[0]; at && at.cause < at.event;) {
+      const [reply] = this.replies.get(at.event) ?? [];
+      if (reply !== undefined && text.startsWith(afterVerb('', reply.payload))) return true;
+      at = this.byEvent.get(at.cause)?.[0];
+    }
+    return false;
   }
 
   /** Returns false unless the named message has led to the event, when the cause says. */

@@ -5,6 +5,7 @@
  */
 import { failureTimeline, type TimelineLine, type TracedFailure } from '../timeline/timeline.ts';
 import { Evidence } from './evidence.ts';
+import { hiddenSteps } from './hidden-steps.ts';
 
 /** The height at which even a short run is folded and selected, as on a small screen. */
 const FEW_LINES = 16;
@@ -13,8 +14,9 @@ const FEW_LINES = 16;
 const MANY_LINES = 1_000_000;
 
 /**
- * Returns the lines that the trace does not support, with the reasons. It checks the whole
- * timeline, the one that a report prints, and a very short one. No line abbreviates its values.
+ * Returns the lines that the trace does not support, and the steps that they hide, with the
+ * reasons. It checks the whole timeline, the one that a report prints, and a very short one. No line
+ * abbreviates its values.
  */
 export function falseLines(run: TracedFailure): string[] {
   const timelines = [Infinity, undefined, FEW_LINES].map((lines) =>
@@ -28,12 +30,15 @@ export function falseLines(run: TracedFailure): string[] {
       return problem === undefined ? [] : `${problem}: ${event} ${nodes.join()} ${cause}: ${text}`;
     }),
   );
-  // Without quiet messages or with a stall's loop, the steps may share their lines differently.
+  problems.push(...timelines.flatMap((timeline) => hiddenSteps(run, timeline)));
+  // Without some kinds of line or with a stall's loop, the steps may share their lines differently.
   const comparable = timelines
     .slice(1)
     .filter(({ lines }) => lines.some(({ isGap }) => isGap))
     .filter(({ lines }) => !lines.some(({ isInLoop }) => isInLoop))
-    .filter(({ omissions }) => !omissions.includes('messages without a visible effect'));
+    .filter(
+      ({ omissions }) => !omissions.some((kind) => /visible effect|printed lines/.test(kind)),
+    );
   if (comparable.length === 0) return problems;
   const whole = stepsIn(failureTimeline(run, { lines: MANY_LINES, room: Infinity }).lines);
   return [...problems, ...comparable.flatMap(({ lines }) => falseGaps(stepsIn(lines), whole))];

@@ -130,6 +130,7 @@ function factOf(exchanges: Exchanges, { records, files }: Series): Fact {
     text: () => start + changeText(nameText(name), main, isLoss) + othersText(others, isLoss),
     cause: (room) =>
       isLoss ? 'crash' : exchanges.causeText(trigger, isWhole(room) ? CAUSE_ROOM : room, event),
+    causeReply: exchanges.causeReply(trigger, event),
     remarks: () => [timeText(lastUs) === timeText(timeUs) ? '' : `until ${timeText(lastUs)}`],
   };
 }

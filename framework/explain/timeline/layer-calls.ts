@@ -1,7 +1,6 @@
 /** Describes the calls between the layers of a node, and follows a cited request through them. */
 import type { HistoryLine } from '../../harness/define/history.ts';
 import { partsOfSubject, subjectOfRecords } from '../../harness/judge/subject.ts';
-import { partitionPoint } from '../../harness/lists.ts';
 import {
   isUnchanged,
   itemText,
@@ -23,9 +22,7 @@ import {
   type Fact,
   type Past,
 } from './fact.ts';
-import { FAULT_KINDS } from './faults.ts';
 import { mentionsIn } from './mentions.ts';
-import { lastTimeText } from './repeats.ts';
 
 /** An event that the check cites gets a line for this many of its last calls. */
 const CITED_CALLS = 2;
@@ -47,8 +44,6 @@ interface Step {
   partner?: Step | undefined;
   /** For a start, the call of the layer below that it has made at once. */
   inner?: LayerCall;
-  /** The equal applications of the same log entry on other replicas. */
-  readonly twins: TraceRecord[];
 }
 
 /** Says which calls the failure is about. */
@@ -89,7 +84,7 @@ export function layerCallFacts(
       path.has(step) ||
       itemsOf(past, step).some((item) => !isUnchanged(item)),
   );
-  return withoutTwins(past, shown, cited)
+  return shown
     .filter((step) => !isImplied(past, step))
     .map((step) => factOf(past, step, cited.has(step), path.has(step)));
 }
@@ -112,7 +107,7 @@ function stepsOf({ records }: Past): Step[] {
       last.inner = call;
       continue;
     }
-    const step: Step = { record, call, twins: [] };
+    const step: Step = { record, call };
     if (call.isStart === true) starts.set(call.id, step);
     else step.partner = starts.get(call.id);
     if (step.partner !== undefined) step.partner.partner = step;
@@ -182,37 +177,6 @@ function itemsOf({ subject }: Past, { call }: Step): ViewedItem[] {
   });
 }
 
-/**
- * Lets the replicas that apply an entry with the same outcome share a line. That line has the time
- * of the first one, so it passes neither a fault nor another call of a later replica.
- */
-function withoutTwins({ records }: Past, steps: readonly Step[], cited: ReadonlySet<Step>): Step[] {
-  const faults = records.filter(({ kind }) => FAULT_KINDS.has(kind)).map(({ event }) => event);
-  const periodOf = (event: number): number =>
-    partitionPoint(faults.length, (i) => faults[i]! <= event);
-  const byEntry = new Map<string, Step[]>();
-  const lastLines = new Map<string | undefined, number>();
-  return steps.filter((step) => {
-    const { record, call } = step;
-    const key = `${call.entry} ${periodOf(record.event)}`;
-    const earlier =
-      call.index === undefined || cited.has(step) ? undefined : (byEntry.get(key) ?? []);
-    const twin = earlier?.findLast((one) => isEqual(one.call, call));
-    if (
-      twin !== undefined &&
-      twin.record.event >= (lastLines.get(record.node) ?? 0) &&
-      twin.record.node !== record.node
-    ) {
-      twin.twins.push(record);
-      lastLines.set(record.node, twin.record.event);
-      return false;
-    }
-    if (earlier !== undefined) byEntry.set(key, [...earlier, step]);
-    lastLines.set(record.node, record.event);
-    return true;
-  });
-}
-
 /** Returns true for a start that returns at once, and for a result that only passes on a reply. */
 function isImplied({ events }: Past, { record, call, partner }: Step): boolean {
   if (call.isStart === true) return partner?.record.event === record.event;
@@ -222,7 +186,7 @@ function isImplied({ events }: Past, { record, call, partner }: Step): boolean {
 }
 
 function factOf(past: Past, step: Step, isCited: boolean, isOnPath: boolean): Fact {
-  const { record, call, partner, inner, twins } = step;
+  const { record, call, partner, inner } = step;
   const { event, timeUs, node = '' } = record;
   const { name, args, result, index, isStart = false } = call;
   const named = itemsOf(past, step);
@@ -243,13 +207,13 @@ function factOf(past: Past, step: Step, isCited: boolean, isOnPath: boolean): Fa
     !isStart && partner && partner.record.event < event
       ? `called at ${timeText(partner.record.timeUs)}`
       : '',
-    lastTimeText(timeUs, twins.at(-1)?.timeUs ?? timeUs),
   ];
   return {
     ...{ type: 'call', record, event, timeUs, isCited },
     name: `${name} ${isStart ? 'is called' : operationName(args)}`,
-    nodes: [node, ...twins.map((twin) => twin.node!)],
-    laterEvents: twins.map((twin) => twin.event),
+    nodes: [node],
+    // The replicas that apply an entry with the same outcome can share a line.
+    twinKey: index === undefined ? undefined : call,
     // A call without a result is what has stopped, so it is never part of a loop.
     ...(!isPending && { values }),
     isAboutSubject: mentions > 0,

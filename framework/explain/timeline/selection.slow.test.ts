@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { isFact, type Fact, type Past } from './fact.ts';
+import { linesOf } from './lines.ts';
 import { selectRows } from './selection.ts';
 
 test('a long run keeps the reply that was held longest, however many steps follow it', () => {
@@ -20,16 +21,21 @@ test('a long run keeps the reply that was held longest, however many steps follo
   expect(events.filter((event) => event < 90)).toEqual([50]);
 });
 
-test("an operation's polling displaces neither its first nor its last other request", () => {
+test("an operation's requests fill the limit, and polling does not displace its other ones", () => {
   const facts = Array.from({ length: 100 }, (_, event): Fact => ({
     ...{ type: 'request', event, timeUs: event, nodes: ['s0'], sender: 'c0', text: () => '' },
-    ...{ name: event < 20 ? 'put' : 'get', isAttempt: true },
+    ...{ name: event < 60 ? 'put' : 'get', isAttempt: true },
   }));
   const past = { subject: { nodes: ['s0'] }, overriddenEvents: new Set() } as unknown as Past;
 
-  const puts = selectRows(facts, past, 40)
-    .filter(isFact)
-    .filter(({ name }) => name === 'put');
+  const rows = selectRows(facts, past, 40);
 
-  expect(puts.map(({ event }) => event)).toEqual([0, 19]);
+  expect(rows.length).toBeLessThanOrEqual(40);
+  expect(rows.filter(isFact).map(({ event }) => event)).toEqual(
+    expect.arrayContaining([0, 20, 59, 60, 99]),
+  );
+  expect(linesOf(rows, 86).find(({ isGap }) => isGap)!.text).toMatch(
+    /^(\d+) lines, with \1 for the requests of a cited operation, are left out$/,
+  );
+  expect(selectRows(facts.slice(0, 30), past, 40).filter(isFact)).toHaveLength(30);
 });

@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import type { RunResult } from '../../harness/judge/result.ts';
+import type { TimelineStyle } from '../../harness/pack/pack.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { Trace, World, type Env, type FaultAction, type Subject } from '../../../sim/index.ts';
 import { sum } from '../../harness/sum.ts';
@@ -574,7 +575,7 @@ test('a published value does not survive a crash', async () => {
   expect(lines).toContainEqual(expect.stringContaining(': role = follower'));
 });
 
-test('a change hides a reply only in a short timeline about something else', async () => {
+test('a request keeps its reply if it appears only as the cause of a change', async () => {
   const trace = new Trace();
   const world = new World(1, { host: nodeHost(), trace });
   world.addNode('a', (env) =>
@@ -590,14 +591,59 @@ test('a change hides a reply only in a short timeline about something else', asy
     await env.call('a', 'vote', 2);
   });
   await world.run({ untilMs: 1000 });
-  const textOf = (options: TimelineOptions, subject?: Subject): string => {
-    const result = { verdict: 'violation', subject } as RunResult;
-    return failureTimelineLines({ result, trace: trace.toColumns() }, 100, options).join('\n');
-  };
+  const run = { result: { verdict: 'violation' } as RunResult, trace: trace.toColumns() };
 
-  expect(textOf({ maxLines: Infinity })).toMatch(/vote 2 from b: replies denied\n.*disk term = 2/);
-  expect(textOf({}, { value: 'denied' })).toContain('vote 2 from b: replies denied');
-  expect(textOf({})).not.toContain('denied');
+  expect(failureTimelineLines(run, 100).join('\n')).toContain(
+    'receives vote 2 from b: disk term = 2; replies denied',
+  );
+});
+
+test.for<[string, (env: Env) => void]>([
+  ['a request', (env) => env.receive({ ping() {} })],
+  ['a printed line', (env) => void env.setTimer(15, () => env.log('still old'))],
+])('equal changes do not share a line across %s of one of their nodes', async ([name, act]) => {
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace, plan: { profile: 'lan' } });
+  for (const [id, atMs] of Object.entries({ a: 10, b: 20 })) {
+    world.addNode(id, (env) => {
+      env.show({ version: 1 });
+      env.setTimer(atMs, () => env.show({ version: 2 }));
+      if (id === 'b') act(env);
+    });
+  }
+  if (name === 'a request')
+    world.addNode('c', (env) => void env.setTimer(15, () => env.send('b', 'ping', 1)));
+  await world.run();
+  const result = { verdict: 'violation' } as RunResult;
+
+  const { lines } = failureTimeline({ result, trace: trace.toColumns() });
+
+  expect(lines.map(({ nodes }) => nodes.join())).toEqual(['a', 'b', 'b']);
+});
+
+test('a change precedes the loss of a message that its event has sent', async () => {
+  const put = (env: Env): void => {
+    env.show({ role: 'leader' });
+    env.send('c', 'hello', 1);
+  };
+  const faults: FaultAction[] = [
+    { id: 'f', kind: 'loss', from: 's', ppm: 1_000_000, atMs: 0, untilMs: 100 },
+  ];
+
+  expect((await timelineOf(put, [1], { faults })).join('\n')).toMatch(
+    /role = leader\nc misses hello/,
+  );
+});
+
+test('a role is not given to a node that sends a message with the name of that role', async () => {
+  const nodeRoles = { writer: { name: /^put$/ }, server: { name: /^s$/ } };
+  const linesWith = (roles: NonNullable<TimelineStyle['nodeRoles']>): Promise<string[]> =>
+    timelineOf(append, [1], { focus: { timelineStyle: { nodeRoles: roles } } });
+
+  expect(await linesWith(nodeRoles)).toContain('Roles: server "s".');
+  expect(await linesWith({ writer: { name: /^w$/, calls: /^put$/ } })).toContain(
+    'Roles: writer "c".',
+  );
 });
 
 test('shows a reply that was held where it arrives', async () => {
