@@ -150,7 +150,6 @@ export class TestFaults {
     return nameListsOf(fault).every((names) => {
       if (unknownTargetProblem(names, topology) !== undefined) return false;
       const { missed } = resolveTargets(names, topology, session.t.selectors.roleState());
-      for (const name of missed) if (!session.roles.has(name)) session.roles.set(name, false);
       return missed.length === 0;
     });
   }

@@ -115,6 +115,16 @@ describe('a fault with afterCalls', () => {
     ).rejects.toMatchObject({ reason: expect.stringContaining('callTimeoutMs') as unknown });
   });
 
+  test('may still wait for a new leader when the body ends, without a vacuous test', async () => {
+    const faults: PacedFault[] = [crash, { ...crash, node: 'leader', atMs: 1 }];
+    const body = withCluster('raft', { faults }, async (cluster) => {
+      await cluster.leader();
+      await cluster.sleep(20);
+    });
+
+    await expect(body).resolves.toBeUndefined();
+  });
+
   test('may come after the last call, without a warning or a vacuous test', async () => {
     const warn = vi.spyOn(process, 'emitWarning');
 
