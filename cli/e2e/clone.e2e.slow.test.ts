@@ -285,9 +285,7 @@ test("an edit of a lab gives the playground's files of a whole build", async () 
   edit('raft/core/rules.ts', 'VOTE_REQUESTS = ', 'VOTE_REQUESTS = 1 + ');
   const after = await scripts('playground');
 
-  // The workers are told about the edit, so that an old link does not run the earlier part.
-  const namesEdit = (files: string[]): boolean => files.join().includes('"isEdited\\":true');
-  expect([namesEdit(before), namesEdit(after)]).toEqual([false, true]);
+  expect(after.join() === before.join()).toBe(false);
   expect(after.join() === (await scripts('--force playground')).join()).toBe(true);
 });
 

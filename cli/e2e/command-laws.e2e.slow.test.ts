@@ -189,8 +189,3 @@ describe('the exit code and the report files agree with the verdict', () => {
     expect(await codeOf('verify own.ts')).toBe(3);
   });
 });
-
-test('a single number of seeds gets a note about --count', async () => {
-  const { code, err } = await run('sweep kv/chaos --seeds 40 --jobs 1', { cwd });
-  expect([code, err]).toEqual([0, expect.stringContaining('--count 40')]);
-});

@@ -274,7 +274,7 @@ describe('run', () => {
   });
 });
 
-test('run and replay warn about faults without effect, and still pass', async () => {
+test('a fault without effect makes a run vacuous, and its replay names it too', async () => {
   const cwd = mkdtempSync(join(folder, 'home-'));
   const node = { label: 'zone', is: 'nowhere' };
   const faults = [{ id: 'typo', kind: 'crash', atMs: 10, untilMs: 20, node }];
@@ -282,7 +282,7 @@ test('run and replay warn about faults without effect, and still pass', async ()
   const { code, out } = await faultlab('run kv/chaos --faults faults.json', { cwd });
   const replayed = await faultlab('replay .faultlab/latest --until 0', { cwd });
 
-  expect(code).toBe(0);
+  expect(code).toBe(2);
   expect(out).toContain('1 of 1 faults had no effect: typo');
   expect(replayed.out).toContain('1 of 1 faults had no effect: typo');
   expect(replayed.out).not.toContain('has changed');

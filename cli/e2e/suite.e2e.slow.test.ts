@@ -78,7 +78,7 @@ describe('suite', () => {
   test('runs each test exactly as the run command does', async () => {
     const [[alone], rows] = await Promise.all([
       faultlab('run TestBackup3B --seed 3 --json').then(jsonLines),
-      faultlab('suite --lab 3B --seeds 3 --json').then(jsonLines),
+      faultlab('suite --lab 3B --seeds 3..3 --json').then(jsonLines),
     ]);
     const row = rows.find((line) => line['test'] === 'TestBackup3B');
 
@@ -100,8 +100,8 @@ describe('suite', () => {
     const set = '--set also=drift --seed';
     const [[alone], rows, table] = await Promise.all([
       faultlab(`run TestReElection3A ${set} 3 --json`).then(jsonLines),
-      faultlab('suite --lab 3A --set also=drift --seeds 3 --json').then(jsonLines),
-      faultlab('suite --lab 3A --set also=drift --seeds 3'),
+      faultlab('suite --lab 3A --set also=drift --seeds 3..3 --json').then(jsonLines),
+      faultlab('suite --lab 3A --set also=drift --seeds 3..3'),
     ]);
     const row = rows.find((line) => line['test'] === 'TestReElection3A');
 

@@ -246,7 +246,7 @@ test('a body cannot change the simulation through a result', () =>
   withCluster('shardkv', { groups: 2 }, async (cluster) => {
     ((await cluster.join(2)).groups[2] as string[]).length = 0;
     await cluster.client().get('k');
-    Object.assign(cluster.history[0]!.output!, { value: 'changed' });
+    expect(() => Object.assign(cluster.history[0]!.output!, { value: 'x' })).toThrow('read only');
     expect(cluster.serversOf(2)).toHaveLength(3);
   }));
 

@@ -19,7 +19,7 @@ import { limitPrinting } from '../../../framework/harness/workers/node-thread.ts
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { gradeClass, type ClassJob } from './class/grade-class.ts';
 import { listSubmissions } from './class/list-submissions.ts';
-import { rejectSubmittedOutputs } from './class/submitted-outputs.ts';
+import { rejectSubmittedOutputs } from '../../options/submitted-outputs.ts';
 import { findSolution, hasArchiveContent } from '../../../tools/grade/class/submissions.ts';
 import { keptFolder } from '../../../tools/grade/class/kept.ts';
 import { grade } from '../../../tools/grade/solution/grade-file.ts';

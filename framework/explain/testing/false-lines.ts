@@ -15,8 +15,8 @@ const MANY_LINES = 1_000_000;
 
 /**
  * Returns the lines that the trace does not support, and the steps that they hide, with the
- * reasons. It checks the whole timeline, the one that a report prints, and a very short one. No line
- * abbreviates its values.
+ * reasons. It checks the whole timeline, the one that a report prints, and a very short one.
+ * No line abbreviates its values.
  */
 export function falseLines(run: TracedFailure): string[] {
   const timelines = [Infinity, undefined, FEW_LINES].map((lines) =>

@@ -24,5 +24,9 @@ export function checkoutVersion(folder: string): string | undefined {
 /** Returns the files that export the layers of a checkout, or undefined if `folder` is none. */
 export function layerFilesOfCheckout(folder: string): string[] | undefined {
   if (checkoutVersion(folder) === undefined) return undefined;
-  return LABS.map((lab) => join(folder, lab, 'index.ts')).filter((file) => existsSync(file));
+  // Where a lab has a `public.ts`, its index only forwards the layers, without naming them.
+  return LABS.flatMap(
+    (lab) =>
+      ['public.ts', 'index.ts'].map((name) => join(folder, lab, name)).find(existsSync) ?? [],
+  );
 }

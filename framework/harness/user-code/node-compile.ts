@@ -197,7 +197,7 @@ function ownFileTest(entry: string): (path: string) => boolean {
  * @param folder the folder of the entry, whose own index is bundled
  */
 function runningCore(folder: string): Plugin {
-  const filter = /\/(sim|raft|kvsrv|mapreduce|shardkv)\/index\.ts$/;
+  const filter = /\/(sim|raft|kvsrv|mapreduce|shardkv)\/(?:index|public)\.ts$/;
   return {
     name: 'running-core',
     setup({ onResolve }) {

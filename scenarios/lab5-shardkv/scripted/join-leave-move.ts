@@ -4,7 +4,6 @@ import { FIRST_GID } from '../cluster.ts';
 import { expectServed } from '../convergence.ts';
 import {
   addGroups,
-  begin,
   keys,
   ScriptedClient,
   ScriptedCtrler,
