@@ -56,11 +56,11 @@ test('--reference replaces an unwritten Raft, also when the saved run is replaye
   expect([result.score, ...authors(result)]).toEqual([100, 'raft reference', 'rsm user']);
 });
 
-test('a Raft passes under the reference RSM, but earns no points for it', async () => {
+test('a Raft under the reference RSM earns neither points nor a pass for 4A', async () => {
   save('raft.ts', example('raft'));
   const result = await grade('raft.ts --lab 4A --csv grades.csv');
 
-  expect(result).toMatchObject({ score: 0, verdict: 'pass', exitCode: 0 });
+  expect(result).toMatchObject({ score: 0, verdict: 'vacuous', exitCode: 2 });
   expect(readFileSync(join(cwd, 'grades.csv'), 'utf8')).toContain('raft: user; rsm: reference');
 });
 

@@ -101,7 +101,7 @@ test('a comparison says that an edit has changed no run, and which edits it has 
 test('a checkout of another version that needs a name of its own simulator must be merged', () => {
   copySources(join(parent, 'older'), ['package.json', 'sim', 'raft']);
   edit('../older/package.json', `"version": "${VERSION}"`, '"version": "0.20.0"');
-  const use = "import { partsOfPlan } from '../sim/index.ts';\nglobalThis.use = () => partsOfPlan;";
+  const use = "import { partsOfPlan } from '../sim/index.ts';\npartsOfPlan();";
   fs.appendFileSync(join(parent, 'older/raft/make-raft.ts'), use);
   const { code, text } = faultlab('run raft/basic-agree --impl ../older');
 
