@@ -47,7 +47,7 @@ test('check loads the checker and its output code, but not the simulator', () =>
 
   expect(loaded).toContain('porcupine-ts/check.ts');
   const packages = loaded.flatMap((url) => /^node_modules\/([^/]+)/.exec(url)?.[1] ?? []);
-  expect([...new Set(packages)].toSorted()).toEqual(['commander', 'picocolors']);
+  expect([...new Set(packages)].toSorted()).toEqual(['@exodus', 'commander', 'get-east-asian-width', 'picocolors']);
   // The help text may load a few small modules, such as the lists of option values and system
   // names.
   const heavy = loaded.filter((url) =>
@@ -62,8 +62,12 @@ test('check loads the checker and its output code, but not the simulator', () =>
     'framework/harness/experiment/fault-options.ts',
     'framework/harness/experiment/settings.ts',
     'framework/harness/files/file-error.ts',
+    'framework/harness/files/node-destination.ts',
+    'framework/harness/files/node-make-folder.ts',
+    'framework/harness/files/node-outputs.ts',
     'framework/harness/files/node-package-file.ts',
     'framework/harness/files/node-read-text.ts',
+    'framework/harness/files/node-write-file.ts',
     'framework/harness/judge/check-class.ts',
     'framework/harness/judge/check-history.ts',
     'framework/harness/judge/exit-code.ts',
@@ -74,6 +78,7 @@ test('check loads the checker and its output code, but not the simulator', () =>
     'framework/harness/judge/run-reading.ts',
     'framework/harness/judge/usage-error.ts',
     'framework/harness/shorten.ts',
+    'framework/harness/user-code/node-inputs.ts',
     'framework/harness/workers/node-idle-threads.ts',
     'framework/report/export/json.ts',
     'framework/report/export/shiviz-regexp.ts',

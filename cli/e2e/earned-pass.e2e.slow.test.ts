@@ -101,8 +101,8 @@ test('the code under test must run, except in one of several scenarios', async (
 });
 
 test('a grade is vacuous if a lab that it was asked for is missing', async () => {
-  const grade = 'grade kv.ts --lab 2 --count 1 --jobs 1 --json';
+  const grade = 'grade examples/raft-async.ts --lab 3A --count 1 --jobs 1 --json';
 
-  expect(await outcomeOf(`${grade} --lab 3A`)).toEqual([2, showing('"verdict":"vacuous"')]);
+  expect(await outcomeOf(`${grade} --lab 1`)).toEqual([2, showing('"verdict":"vacuous"')]);
   expect(await outcomeOf(grade)).toEqual([0, showing('"verdict":"pass"')]);
 });

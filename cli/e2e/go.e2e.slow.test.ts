@@ -78,10 +78,11 @@ test.skipIf(!hasGo)('grade continues after a lab that does not compile', async (
 test.skipIf(!hasGo)('grade fails a test that hangs, and says why it skips the rest', async () => {
   const here = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
   const file = 'raft1/raft.go';
-  // Faultlab cannot interrupt a loop whose header starts a function literal.
+  // Faultlab cannot interrupt code without a loop.
+  const endless = 'var f func(int); f = func(n int) { if n > 0 { f(n-1); f(n-1) } }; f(80); $&';
   const source = readFileSync(path.join(fixedLeader, file), 'utf8');
   const module = withFiles(fixedLeader, {
-    [file]: source.replace('return &Server{', 'for func() bool { return true }() {}; $&'),
+    [file]: source.replace('return &Server{', endless),
     'faultlab.json': '{ "raftFields": false }',
   });
   const options = { cwd: here, env: { FAULTLAB_HANG_MS: '1000' } };

@@ -7,13 +7,13 @@ import { SHORT_HANG, run, type Outcome } from '../testing/built-command.ts';
 
 const PACK = `
 import { definePack, defineScenario, z } from 'faultlab/scenarios';
-import { nodeOf } from 'faultlab/systems';
+import { retryUntilReply } from 'faultlab/systems';
 
 const quiet = defineScenario({
   name: 'own/quiet',
   description: 'counts its clients',
   params: z.object({ clients: z.int().default(1).describe('how many') }),
-  layers: { isRight: (): boolean => true, rules: { name: nodeOf, isLate: () => false } },
+  layers: { isRight: (): boolean => true, rules: { name: (id: string) => retryUntilReply.name + id, isLate: () => false } },
   setup(t) {
     t.addNode('n', (env) => {
       const { isRight, rules } = t.layers(env);

@@ -5,6 +5,7 @@ import type { RunResult } from '../../framework/harness/judge/result.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { Target } from '../../framework/harness/load/node-target.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
+import { sum } from '../../framework/harness/sum.ts';
 import { summarise } from '../../framework/harness/sweep/tally.ts';
 import { runReference } from './broken-code.ts';
 import { userModules } from '../node-catalogue.ts';
@@ -64,6 +65,8 @@ export function expectPass(
 ): SweepSummary {
   const summary = summarise(scenario, done, registry.scenario(scenario).probes, false);
   const seen = new Map(summary.activity.map(({ name, total }) => [name, total]));
+  // As in a scenario's `atLeast`, messages do not include replies.
+  seen.set('messages', sum(done, ({ sent = 0, replies = 0 }) => sent - replies));
 
   expect(done.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
   expect(Object.entries(least).filter(([what, count]) => (seen.get(what) ?? 0) < count)).toEqual(

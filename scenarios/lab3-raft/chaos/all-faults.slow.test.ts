@@ -80,7 +80,7 @@ describe.each(both)('$name', ({ scenario }) => {
 
   test('a plan that damages more disks than the budget allows is rejected', async () => {
     const faults: FaultAction[] = [
-      { id: 'r', kind: 'bit-rot', atMs: 900, node: ['s0', 's1', 's2'], ppm: 1 },
+      { id: 'r', kind: 'bit-rot', atMs: 900, node: ['s0', 's1', 's2'], ppm: 1_000_000 },
     ];
     await expect(runScenario(scenario, 1, { faults })).rejects.toThrow(
       'damages the disks of s0 s1 s2, but the budget allows 2',
