@@ -35,7 +35,7 @@ test('a missing lab lowers the score, and every report says why', async () => {
   expect(csv).toContain(',45,15,33,0 of 18,15 of 15,');
   expect(csv).toContain(NO_LOCK);
   expect(xml).toContain(`not run and no points, ${NO_LOCK}`);
-  expect(code).toBe(0);
+  expect(code).toBe(2);
 });
 
 test('a missing system, and a lab that --reference replaces, earn no points', async () => {
@@ -76,7 +76,7 @@ describe.skipIf(!hasGo)('in Go', () => {
     const skeleton = await grade(kvraft('func Get() {}'), '--lab 3A,4B');
     const broken = await grade(kvraft('var _ = lost'), '--lab 3A,4B');
 
-    expect(skeleton).toMatchObject({ official: { counted: 2, tests: 3 }, exitCode: 0 });
+    expect(skeleton).toMatchObject({ official: { counted: 2, tests: 3 }, exitCode: 2 });
     expect(broken).toMatchObject({ parts: skeleton.parts, exitCode: 64 });
   });
 
