@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { CodeRuntime } from '../../framework/harness/define/code-runtime.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';
+import { runningBuild } from '../../framework/harness/files/node-clone.ts';
 import { parseSweepHeader, type SweepHeader } from '../../framework/harness/files/sweep-file.ts';
 import type { JobReport } from '../../framework/harness/job/job.ts';
 import { differencesOfParts } from '../../framework/harness/sweep/same-sweep.ts';
@@ -15,7 +16,7 @@ function replay(recorded: CodeRuntime | undefined, now: CodeRuntime): ReturnType
     digest: 'a',
     faultlab: VERSION,
     outcome: { verdict: 'pass' as const },
-    build: undefined,
+    build: runningBuild(),
     codeHash: 'h',
     runtime: recorded,
   };

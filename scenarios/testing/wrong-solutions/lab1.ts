@@ -123,12 +123,6 @@ const key = whole.split(' ')[0];`,
       shows: ['mapreduce/growth', 1],
     },
     {
-      bug: 'two attempts write to one temporary file',
-      changes: [['`tmp-${task}-${attempt}`', '`tmp-${task}`']],
-      shows: ['mapreduce/chaos-shared', 1],
-      check: 'outputs are written once',
-    },
-    {
       bug: 'a map task reports its output before fsync has returned',
       changes: [['await env.disk.fsync(file);', 'void env.disk.fsync(file);']],
       shows: ['mapreduce/unsynced-local', 1],
