@@ -47,7 +47,12 @@ test('check loads the checker and its output code, but not the simulator', () =>
 
   expect(loaded).toContain('porcupine-ts/check.ts');
   const packages = loaded.flatMap((url) => /^node_modules\/([^/]+)/.exec(url)?.[1] ?? []);
-  expect([...new Set(packages)].toSorted()).toEqual(['@exodus', 'commander', 'get-east-asian-width', 'picocolors']);
+  expect([...new Set(packages)].toSorted()).toEqual([
+    '@exodus',
+    'commander',
+    'get-east-asian-width',
+    'picocolors',
+  ]);
   // The help text may load a few small modules, such as the lists of option values and system
   // names.
   const heavy = loaded.filter((url) =>

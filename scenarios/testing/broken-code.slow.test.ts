@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { makeLock } from '../../kvsrv/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';
 import { findDiscrepancies, type BrokenCase } from './broken-code.ts';
@@ -17,7 +18,7 @@ test.each<[string, Partial<BrokenCase>, RegExp[]]>([
   ['a correct claim has no discrepancies', {}, []],
   [
     'code that does not fail is reported',
-    { layers: {} },
+    { layers: { makeLock } },
     [/^the deliberately broken code passed every seed$/],
   ],
   [

@@ -66,7 +66,10 @@ export function expectPass(
   const summary = summarise(scenario, done, registry.scenario(scenario).probes, false);
   const seen = new Map(summary.activity.map(({ name, total }) => [name, total]));
   // As in a scenario's `atLeast`, messages do not include replies.
-  seen.set('messages', sum(done, ({ sent = 0, replies = 0 }) => sent - replies));
+  seen.set(
+    'messages',
+    sum(done, ({ sent = 0, replies = 0 }) => sent - replies),
+  );
 
   expect(done.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
   expect(Object.entries(least).filter(([what, count]) => (seen.get(what) ?? 0) < count)).toEqual(

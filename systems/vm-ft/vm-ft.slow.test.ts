@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 import { testCaughtOften, testSystem } from '../testing/system-tests.ts';
 import { vmFt } from './system.ts';
@@ -14,13 +15,14 @@ testFake(vmFt, 'vm-ft/held-log', lazy);
 testFake(vmFt, 'vm-ft/held-log', checkpoints);
 
 test('the selectors spare the last guest while the other host is restarting', async () => {
-  const { result } = await runScenario(chaos, 1897, {
+  const plan = makePlan(chaos, '1897', {
     faults: [
       { id: 'aside', kind: 'pause', node: 'h0', atMs: 200, untilMs: 700 },
       { id: 'first', kind: 'crash', node: 'h0', atMs: 250, untilMs: 260 },
       { id: 'second', kind: 'crash', node: { select: 'backup' }, atMs: 270, untilMs: 280 },
     ],
   });
+  const { result } = await runScenario(chaos, plan);
 
   expect(result).toMatchObject({ verdict: 'pass', activity: { crashes: 1 } });
 });

@@ -5,19 +5,24 @@ import { PassEvidence } from './pass-evidence.ts';
 const scenario = defineScenario({ name: 'own', description: 'checks nothing', setup() {} });
 
 test.each<Partial<Scenario>>([{ lab: 2 }, { contract: { exports: [], isVariant: false } }])(
-  'a scenario with %j says that it did not run the code, and is not vacuous',
+  'a scenario with %j says that it did not run the code',
   (change) => {
     const gaps = (code?: string): unknown =>
       new PassEvidence().gaps({ ...scenario, ...change }, code, false);
 
-    expect(gaps('lock.ts')).toEqual({ unchecked: ['lock.ts, which own does not run'] });
-    expect(gaps()).toEqual({ unchecked: [] });
+    expect(gaps('lock.ts')).toEqual({
+      unchecked: ['lock.ts, which own does not run'],
+      unmet: [expect.stringContaining('the code under test did not run')],
+    });
+    expect(gaps()).toEqual({ unchecked: [], unmet: [], typos: [] });
   },
 );
 
 test('a measurement needs neither operations nor checks', () => {
   expect(new PassEvidence().gaps({ ...scenario, once: true }, undefined, true)).toEqual({
     unchecked: [],
+    unmet: [],
+    typos: [],
   });
 });
 
