@@ -9,11 +9,12 @@ const PACK = `
 import { definePack, defineScenario, z } from 'faultlab/scenarios';
 import { retryUntilReply } from 'faultlab/systems';
 
+const nameOf = (id: string): string => retryUntilReply.name + id;
 const quiet = defineScenario({
   name: 'own/quiet',
   description: 'counts its clients',
   params: z.object({ clients: z.int().default(1).describe('how many') }),
-  layers: { isRight: (): boolean => true, rules: { name: (id: string) => retryUntilReply.name + id, isLate: () => false } },
+  layers: { isRight: (): boolean => true, rules: { name: nameOf, isLate: () => false } },
   setup(t) {
     t.addNode('n', (env) => {
       const { isRight, rules } = t.layers(env);
