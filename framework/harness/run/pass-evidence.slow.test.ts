@@ -14,7 +14,7 @@ test.each<Partial<Scenario>>([{ lab: 2 }, { contract: { exports: [], isVariant: 
       unchecked: ['lock.ts, which own does not run'],
       unmet: [expect.stringContaining('the code under test did not run')],
     });
-    expect(gaps()).toEqual({ unchecked: [], unmet: [], typos: [] });
+    expect(gaps()).toEqual({ unchecked: [], unmet: [] });
   },
 );
 
