@@ -10,7 +10,7 @@ import { warnOnce } from './node-warning.ts';
 
 type Demands = Pick<RunResult, 'situations' | 'unmet'>;
 
-/** What the runs of a test have left open so far. */
+/** The demands that no run of a test has met so far. */
 interface Open extends Pick<Demands, 'situations'> {
   /** For each kind of call, the items that all calls of that kind have listed. */
   readonly unmet: Map<string, readonly string[]>;
