@@ -1,5 +1,5 @@
 import { Command, CommanderError } from 'commander';
-import { ExitCode } from '../framework/harness/judge/exit-code.ts';
+import { ExitCode, exitCodeOfError } from '../framework/harness/judge/exit-code.ts';
 import { visible } from '../framework/report/text/fold.ts';
 import { VERSION } from '../framework/harness/define/version.ts';
 import { onBuildProgress } from '../framework/go/build/node-build-progress.ts';
@@ -16,7 +16,7 @@ import { type PackOptions, rejectRepeatedOptions } from './options/target-option
 import { formatHelp, formatShortHelp, HELP_ALL } from './short-help.ts';
 import { forgetNotes } from './terminal/output.ts';
 import { overrideProgress, setIdle, watchTerminal } from './terminal/progress.ts';
-import { exitCodeOfError, isUsage, UsageError } from '../framework/harness/judge/usage-error.ts';
+import { isUsage, UsageError } from '../framework/harness/judge/usage-error.ts';
 import { drawRandomSeed } from './definitions/shared.ts';
 import { checkOutputOptions } from './options/output-options.ts';
 

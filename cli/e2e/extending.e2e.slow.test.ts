@@ -12,7 +12,7 @@ const guide = fs.readFileSync(packageFile('docs/extending.md'), 'utf8');
 const [sweep, comparison] = guide.match(/(?<=^npx faultlab ).*/gm)!;
 const parent = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'faultlab-extending-')));
 const root = join(parent, 'clone');
-const OPERATIONS = 'framework/harness/workload/kv-operations.ts';
+const OPERATIONS = 'framework/harness/define/kv-operations.ts';
 
 function edit(file: string, find: string, replacement: string): void {
   const parts = fs.readFileSync(join(root, file), 'utf8').split(find);

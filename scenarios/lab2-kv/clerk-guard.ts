@@ -13,7 +13,7 @@ import {
   KV_OPERATIONS,
   outputOf,
   wrapOperations,
-} from '../../framework/harness/workload/kv-operations.ts';
+} from '../../framework/harness/define/kv-operations.ts';
 
 type Checker = Pick<Tester<unknown, unknown>, 'expect' | 'expectWithin' | 'skipCheck' | 'world'>;
 

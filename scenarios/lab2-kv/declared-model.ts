@@ -10,7 +10,7 @@ import {
   KV_OPERATIONS,
   type KvArgs,
   type KvOperation,
-} from '../../framework/harness/workload/kv-operations.ts';
+} from '../../framework/harness/define/kv-operations.ts';
 
 /** The model of the declared operations, against which labs 2, 4 and 5 are checked. */
 export const kvModel: typeof versionedKvModel = declaredModel(KV_OPERATIONS);

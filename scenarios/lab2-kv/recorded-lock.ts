@@ -4,7 +4,7 @@ import type { Selector } from '../../framework/harness/define/scenario.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { tracedResult } from '../../framework/harness/record/layer-call.ts';
 import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
-import { wrapOperations } from '../../framework/harness/workload/kv-operations.ts';
+import { wrapOperations } from '../../framework/harness/define/kv-operations.ts';
 
 /**
  * Creates a lock of the implementation under test, and records its use for the mutual exclusion

@@ -1,8 +1,10 @@
 /** The load and the reconfigurations of an experiment on lab 5. */
-import type { ExperimentSupport } from '../../framework/harness/define/experiment-support.ts';
+import type {
+  ExperimentSupport,
+  NamedChange,
+} from '../../framework/harness/define/experiment-support.ts';
 import type { ClientPlan, Intent } from '../../framework/harness/define/plan.ts';
 import { spreadOver } from '../../framework/harness/experiment/load.ts';
-import type { NamedChange } from '../../framework/harness/experiment/settings.ts';
 import { groupBy } from '../../framework/harness/group-by.ts';
 import { fleet } from '../../framework/harness/define/fleet.ts';
 import { isReader } from '../../framework/harness/workload/versioned-kv.ts';

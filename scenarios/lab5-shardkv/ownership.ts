@@ -3,7 +3,7 @@ import { synchronous } from '../../raft/factory.ts';
 import type { MakeRsm, StateMachine } from '../../raft/index.ts';
 import type { Gid, GroupView, ShardView } from '../../shardkv/index.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
-import { CHECKED_FIELDS } from '../../framework/harness/pack/view.ts';
+import { CHECKED_FIELDS } from '../../framework/harness/define/revealed.ts';
 import { type Acknowledged, isStored } from './acknowledged-puts.ts';
 import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
 

@@ -4,7 +4,12 @@ import pc from 'picocolors';
 import type { ExpectedFailure } from '../../../framework/harness/files/regression-file.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { checkFixed } from '../../../framework/harness/regression/check-fixed.ts';
-import { exitCodeOf, ExitCode, worstExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import {
+  exitCodeOf,
+  ExitCode,
+  worstExitCode,
+  exitCodeOfError,
+} from '../../../framework/harness/judge/exit-code.ts';
 import { isAsExpected } from '../../../framework/harness/judge/result.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
 import { runFolder, writeRun } from '../../../framework/report/store/node-output-folder.ts';
@@ -13,11 +18,7 @@ import { regressionFiles } from '../../../framework/report/store/node-find-regre
 import { counted } from '../../../framework/report/text/run.ts';
 import { parseCount } from '../../options/seeds.ts';
 import type { Runs } from '../../runs.ts';
-import {
-  exitCodeOfError,
-  isUsage,
-  UsageError,
-} from '../../../framework/harness/judge/usage-error.ts';
+import { isUsage, UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { printExplainedOutcome } from '../../terminal/print-outcome.ts';
 import { print, printJson } from '../../terminal/output.ts';

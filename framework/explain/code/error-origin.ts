@@ -1,7 +1,6 @@
 /** Finds the statement at which an error started, before any code caught or wrapped it. */
 import type { RunResult } from '../../harness/judge/result.ts';
-import { UNWINDING_EVENTS } from '../../harness/record/javascript/error-messages.ts';
-import { isNormalReturn, isThrow } from '../../harness/record/recording.ts';
+import { isNormalReturn, isThrow, UNWINDING_EVENTS } from '../../harness/record/recording.ts';
 import { isInFile, stackPlaces } from '../../harness/record/stack-places.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';

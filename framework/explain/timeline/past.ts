@@ -1,7 +1,7 @@
 /** Finds the part of a run that precedes its failure, and the data that the failure is about. */
 import type { HistoryLine } from '../../harness/define/history.ts';
 import { layerCallOf, viewChangeOf } from '../../harness/record/layer-call.ts';
-import { CHECKED_FIELDS } from '../../harness/pack/view.ts';
+import { CHECKED_FIELDS } from '../../harness/define/revealed.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
 import type { StoryLine } from '../../harness/judge/verdict.ts';
 import { isEvent, topicOf, Trace, type Topic, type TraceRecord } from '../../../sim/index.ts';

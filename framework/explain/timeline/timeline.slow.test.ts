@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import type { RunResult } from '../../harness/judge/result.ts';
-import type { TimelineStyle } from '../../harness/pack/pack.ts';
+import type { TimelineStyle } from '../../harness/define/timeline-focus.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { Trace, World, type Env, type FaultAction, type Subject } from '../../../sim/index.ts';
 import { sum } from '../../harness/sum.ts';

@@ -1,6 +1,5 @@
 import type { ClientPlan, JsonObject, Plan } from './plan.ts';
 import type { Random } from '../../../sim/index.ts';
-import type { NamedChange } from '../experiment/settings.ts';
 import type { Tester } from './tester.ts';
 
 /** The largest sizes that the labs accept in an experiment. */
@@ -56,4 +55,13 @@ export interface ExperimentSupport<P = unknown> {
     params: P,
     reject: (change: NamedChange, problem: string) => never,
   ): readonly ClientPlan[];
+}
+
+/** One value of a setting that names a change of membership. */
+export interface NamedChange {
+  /** The setting and its value, such as `join g2@3s`. */
+  readonly text: string;
+  readonly kind: 'join' | 'leave';
+  readonly group: string;
+  readonly atMs: number;
 }

@@ -1,6 +1,7 @@
 import { isAsExpected, type RunResult } from './result.ts';
 import type { Verdict } from './verdict.ts';
 import { INTERNAL_ERROR } from './check-class.ts';
+import { isUsage } from './usage-error.ts';
 
 /** Exit codes of the `faultlab` command. */
 export const ExitCode = {
@@ -39,4 +40,8 @@ export function exitCodeOfVerdict(verdict: Verdict): number {
     case 'crash':
       return ExitCode.violation;
   }
+}
+
+export function exitCodeOfError(error: unknown): number {
+  return isUsage(error) ? ExitCode.usage : ExitCode.internal;
 }

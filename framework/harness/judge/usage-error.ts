@@ -1,5 +1,3 @@
-import { ExitCode } from './exit-code.ts';
-
 /** Thrown for invalid command-line input. The exit code is 64. */
 export class UsageError extends Error {
   constructor(message: string) {
@@ -25,8 +23,4 @@ const USAGE: ReadonlySet<string> = new Set([
 
 export function isUsage(error: unknown): error is Error {
   return error instanceof Error && USAGE.has(error.name);
-}
-
-export function exitCodeOfError(error: unknown): number {
-  return isUsage(error) ? ExitCode.usage : ExitCode.internal;
 }

@@ -306,3 +306,6 @@ export function isThrow({ text }: CodeSite): boolean {
 export function functionNameAt({ kind, text, within }: CodeSite): string | undefined {
   return kind === 'function' && !text.startsWith('(') ? within : undefined;
 }
+
+/** An error may pass through this many events, such as those of a cleanup, before it ends a run. */
+export const UNWINDING_EVENTS = 20;

@@ -1,7 +1,8 @@
 import { hashString, type World } from '../../../sim/index.ts';
 import type { Span } from '../define/span.ts';
-import { CHECKED_FIELDS, type Revealed } from '../pack/view.ts';
-import type { RunResult, TableRow } from '../judge/result.ts';
+import { CHECKED_FIELDS, type Revealed } from '../define/revealed.ts';
+import type { RunResult } from '../judge/result.ts';
+import type { TableRow } from '../define/tester.ts';
 import { PassEvidence } from './pass-evidence.ts';
 import type { WindowedTrace } from './trace-window.ts';
 

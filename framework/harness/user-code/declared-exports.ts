@@ -4,7 +4,7 @@
  */
 import type { AnyNode, Identifier, Literal, Program } from 'acorn';
 import type { transform } from 'esbuild';
-import { boundNames } from '../record/javascript/syntax.ts';
+import { boundNames } from '../javascript/syntax.ts';
 
 /** A name that a source file exports. */
 export interface DeclaredExport {

@@ -1,8 +1,8 @@
 /** Finds the module-level variables of a scenario file whose values reach the next run. */
 import type { AnyNode, Identifier } from 'acorn';
-import { isFunction, keyName, nameNodeOf } from '../record/javascript/syntax.ts';
+import { isFunction, keyName, nameNodeOf } from '../javascript/syntax.ts';
 import { analyseModule, type Locator, type ModuleVariable } from './module-state.ts';
-import { walk, type Change } from './variable-changes.ts';
+import { walk, type Change } from '../javascript/variable-changes.ts';
 
 /** The ancestors of a node, the outermost first. */
 type Path = readonly AnyNode[];

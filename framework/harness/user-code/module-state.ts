@@ -1,4 +1,4 @@
-import { parseBundle, type ParsedBundle } from './variable-changes.ts';
+import { parseBundle, type ParsedBundle } from '../javascript/variable-changes.ts';
 
 /** A module-level variable that the code modifies, so that its state outlives a call. */
 export interface ModuleVariable {

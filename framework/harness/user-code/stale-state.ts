@@ -5,9 +5,9 @@
 import type { AnyNode, Identifier } from 'acorn';
 import type { BundleRewriter } from '../../nodejs/load/bundle-body.ts';
 import { isScenarioCallback, runningNode } from '../../nodejs/running-node.ts';
-import { isFunction, keyName } from '../record/javascript/syntax.ts';
+import { isFunction, keyName } from '../javascript/syntax.ts';
 import { analyseModule, type Locator, type ModuleVariable } from './module-state.ts';
-import { walk, type Change, type ParsedBundle } from './variable-changes.ts';
+import { walk, type Change, type ParsedBundle } from '../javascript/variable-changes.ts';
 
 /** The name under which the instrumented code finds {@link Touch}. */
 const TOUCH = '__faultlabTouch';

@@ -24,7 +24,7 @@ import {
   wrapOperations,
   type KvLab,
   type KvMethods,
-} from './kv-operations.ts';
+} from '../define/kv-operations.ts';
 
 /** A client of a versioned store, in which each put names the version that it replaces. */
 export interface VersionedClerk {

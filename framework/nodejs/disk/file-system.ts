@@ -6,9 +6,7 @@ import { fileError, type SystemCode } from '../runtime/errors.ts';
 import type { SimulatedProcess } from '../runtime/simulated-process.ts';
 import { noteFaultedCall } from './faulted-calls.ts';
 import { Inodes } from './inodes.ts';
-
-/** The folder in which a program finds its own code. */
-export const APP_FOLDER = '/app';
+import { APP_FOLDER } from '../load/simulated-path.ts';
 
 export type Kind = 'file' | 'directory';
 

@@ -5,7 +5,7 @@
 import type { Dirent } from 'node:fs';
 import { warnOnce } from '../runtime/warnings.ts';
 import { posix } from 'node:path';
-import { random } from '../modules/crypto.ts';
+import { random } from '../runtime/random.ts';
 import { currentProcess } from '../runtime/current.ts';
 import { EPOCH_MS, now } from '../modules/date.ts';
 import { outputs } from '../modules/stdio.ts';

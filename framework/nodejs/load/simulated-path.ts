@@ -1,6 +1,8 @@
 import { isAbsolute, posix, relative, sep } from 'node:path';
-import { APP_FOLDER } from '../disk/file-system.ts';
 import { currentProcess, isSimulating } from '../runtime/current.ts';
+
+/** The folder in which a program finds its own code. */
+export const APP_FOLDER = '/app';
 
 /** The simulated paths, by root and real file. A program asks for hundreds each time it starts. */
 const known = new Map<string, Map<string, string>>();

@@ -4,24 +4,16 @@
  */
 import host from 'node:crypto';
 import { withCallback, type AnyFunction } from '../runtime/callbacks.ts';
-import { perProcess } from '../runtime/current.ts';
 import { argumentError, codedError } from '../runtime/errors.ts';
 import { rejectUse, simulateModule } from '../runtime/unsupported.ts';
 import { bytesOf, subtle } from './web-crypto.ts';
-
-const stream = perProcess((owner) => owner.randomStream('random'));
-
-/** Implements `Math.random`, with 53 random bits. */
-export function random(): number {
-  const source = stream();
-  return ((source.uint32() >>> 5) * 2 ** 26 + (source.uint32() >>> 6)) / 2 ** 53;
-}
+import { random, randomStream } from '../runtime/random.ts';
 
 function randomFillSync<T extends ArrayBufferView>(target: T, offset = 0, size?: number): T {
   const unit = (target as { BYTES_PER_ELEMENT?: number }).BYTES_PER_ELEMENT ?? 1;
   const end = size === undefined ? undefined : (offset + size) * unit;
   const bytes = bytesOf(target).subarray(offset * unit, end);
-  const source = stream();
+  const source = randomStream();
   for (let i = 0, word = 0; i < bytes.length; i++, word >>>= 8) {
     if (i % 4 === 0) word = source.uint32();
     bytes[i] = word;

@@ -186,3 +186,10 @@ export const temporalNow: Readonly<Record<string, unknown>> = {
   plainDateISO: (zone?: unknown) => zoned(zone).toPlainDate(),
   plainTimeISO: (zone?: unknown) => zoned(zone).toPlainTime(),
 };
+
+/** Returns the time since the start of the process, in ms. */
+export function uptimeMs(): number {
+  const owner = currentProcess();
+  owner.countClockRead();
+  return Math.round((owner.monotonicMs - owner.startedMs) * 1000) / 1000;
+}

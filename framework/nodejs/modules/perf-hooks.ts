@@ -4,20 +4,13 @@ import { inspect } from 'node:util';
 import { currentProcess, perProcess } from '../runtime/current.ts';
 import { addHostHook } from '../runtime/host-hooks.ts';
 import { rejectUse, simulateModule } from '../runtime/unsupported.ts';
-import { EPOCH_MS } from './date.ts';
+import { EPOCH_MS, uptimeMs } from './date.ts';
 
 interface Entry {
   readonly name: string;
   readonly entryType: string;
   readonly startTime: number;
   readonly duration: number;
-}
-
-/** Returns the time since the start of the process, in ms. */
-export function uptimeMs(): number {
-  const owner = currentProcess();
-  owner.countClockRead();
-  return Math.round((owner.monotonicMs - owner.startedMs) * 1000) / 1000;
 }
 
 const recorded = perProcess(() => ({ entries: [] as Entry[] }));

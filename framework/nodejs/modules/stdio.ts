@@ -9,7 +9,7 @@ import { mapValues } from '../runtime/callbacks.ts';
 import { currentProcess, perProcess } from '../runtime/current.ts';
 import { LoopReference } from '../runtime/event-loop.ts';
 import type { SimulatedProcess } from '../runtime/simulated-process.ts';
-import { uptimeMs } from './perf-hooks.ts';
+import { uptimeMs } from './date.ts';
 
 type OutputName = 'stdout' | 'stderr';
 

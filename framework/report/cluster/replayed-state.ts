@@ -9,7 +9,8 @@ import type {
   StoredEntry,
 } from '../../harness/pack/cluster-state.ts';
 import type { HistoryLine } from '../../harness/define/history.ts';
-import type { LogChange, Revealed, RowChange } from '../../harness/pack/view.ts';
+import type { LogChange, RowChange } from '../../harness/pack/view.ts';
+import type { Revealed } from '../../harness/define/revealed.ts';
 import { isArrival, messageOf, requestOf } from '../../explain/trace/messages.ts';
 import { NodeStatuses } from '../trace/statuses.ts';
 

@@ -1,5 +1,5 @@
 /** Converts the raw records of a native run to a trace that `view` and `replay` can show. */
-import type { Revealed } from '../../../harness/pack/view.ts';
+import type { Revealed } from '../../../harness/define/revealed.ts';
 import type { Recording, CodeSite, SendingStep } from '../../../harness/record/recording.ts';
 import type { IgnoredAdvice } from '../../../harness/judge/check-class.ts';
 import { StepLog } from '../../../harness/record/step-log.ts';

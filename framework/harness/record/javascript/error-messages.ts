@@ -4,12 +4,10 @@
  */
 import { propertyValue, types } from '../../introspection.ts';
 import type { RunResult } from '../../judge/result.ts';
+import { UNWINDING_EVENTS } from '../recording.ts';
 
 /** The name under which instrumented code expects a `Frame`. */
 export const RECORDER = '__faultlabSteps';
-
-/** An error may pass through this many events, such as those of a cleanup, before it ends a run. */
-export const UNWINDING_EVENTS = 20;
 
 const REWRITTEN = new RegExp(
   `[^\\s']*${RECORDER}[^\\s']*( is not a function or its return value)?`,

@@ -10,7 +10,7 @@ import { Declarations } from './declarations.ts';
 import { RECORDER } from './error-messages.ts';
 import { COMPARE } from './operands.ts';
 import type { SiteTable } from './site-table.ts';
-import * as syntax from './syntax.ts';
+import * as syntax from '../../javascript/syntax.ts';
 
 /** Matches the names that the bundler adds. */
 const BUNDLER_NAME = /^(__|import_|require_|init_|\w+_exports\b|module\.exports = __)/;

@@ -85,7 +85,7 @@ export function wrapOperations(
 export function rejectUndeclared(op: string): never {
   throw new UsageError(
     `${op} is not a declared operation, so its results cannot be checked. In a clone, add it to ` +
-      'KV_OPERATIONS in framework/harness/workload/kv-operations.ts. A declared operation has ' +
+      'KV_OPERATIONS in framework/harness/define/kv-operations.ts. A declared operation has ' +
       'one key; see docs/extending.md for an operation on several keys',
   );
 }

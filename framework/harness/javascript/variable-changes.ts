@@ -1,12 +1,6 @@
 /** Finds the expressions of a bundle that modify its top-level variables. */
 import { parse, type AnyNode, type Identifier } from 'acorn';
-import {
-  boundNames,
-  childrenOf,
-  isFunction,
-  keyName,
-  nameNodeOf,
-} from '../record/javascript/syntax.ts';
+import { boundNames, childrenOf, isFunction, keyName, nameNodeOf } from './syntax.ts';
 
 /** An expression that modifies a variable or its content. */
 export interface Change {

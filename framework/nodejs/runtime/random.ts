@@ -1,0 +1,10 @@
+import { perProcess } from './current.ts';
+
+/** Returns the stream from which the current process draws all its randomness. */
+export const randomStream = perProcess((owner) => owner.randomStream('random'));
+
+/** Implements `Math.random`, with 53 random bits. */
+export function random(): number {
+  const source = randomStream();
+  return ((source.uint32() >>> 5) * 2 ** 26 + (source.uint32() >>> 6)) / 2 ** 53;
+}
