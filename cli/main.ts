@@ -1,6 +1,6 @@
 import { Command, CommanderError } from 'commander';
 import { ExitCode, exitCodeOfError } from '../framework/harness/judge/exit-code.ts';
-import { visible } from '../framework/report/text/fold.ts';
+import { visible } from '../framework/report/fold.ts';
 import { VERSION } from '../framework/harness/define/version.ts';
 import { onBuildProgress } from '../framework/go/build/node-build-progress.ts';
 import { addBugs } from './definitions/bugs.ts';

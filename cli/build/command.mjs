@@ -26,7 +26,7 @@ const parts = {
   // The next three are used by tests, which run many commands in one process.
   program: 'cli/main.ts',
   'loaded-packs': 'scenarios/loaded-packs.ts',
-  inputs: 'framework/nodejs/load/inputs.ts',
+  inputs: 'framework/nodejs/runtime/inputs.ts',
   'node-on-demand': 'scenarios/node-on-demand.ts',
   'play-worker': 'cli/serve/play-worker.ts',
   'grade-process': 'cli/commands/grade/class/grade-process.ts',

@@ -2,7 +2,7 @@ import pc from 'picocolors';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
 import type { Verdict } from '../../framework/harness/judge/verdict.ts';
 import { caseCounts } from '../../framework/report/export/test-case.ts';
-import { clean, visible } from '../../framework/report/text/fold.ts';
+import { clean, visible } from '../../framework/report/fold.ts';
 import { inItsColour } from '../../framework/report/text/run.ts';
 import { print } from '../terminal/output.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';

@@ -2,7 +2,7 @@ import {
   sweepsPage,
   type SlowRun,
   type SweepOnPage,
-} from '../../framework/report/page/sweeps-page.ts';
+} from '../../framework/report/compare/sweeps-page.ts';
 import { testsPage } from '../../framework/report/page/tests-page.ts';
 import { writeFile } from '../../framework/harness/files/node-write-file.ts';
 import type { Reporter } from './reporter.ts';

@@ -14,7 +14,7 @@ import { sum } from '../../framework/harness/sum.ts';
 import { pointTo, runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';
 import { unlessClosed } from '../../framework/harness/workers/node-workers.ts';
 import { failureBlock } from '../../framework/report/text/run.ts';
-import { tracedRun } from '../../framework/report/text/node-explained-failure.ts';
+import { tracedRun } from '../../framework/report/store/node-explained-failure.ts';
 import { printExplainedOutcome } from '../terminal/print-outcome.ts';
 import { print } from '../terminal/output.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';

@@ -1,5 +1,5 @@
 import pc from 'picocolors';
-import { toJson } from '../../framework/report/export/json.ts';
+import { toJson } from '../../framework/report/json.ts';
 
 /** Prints a line of results to stdout. Progress and warnings go to stderr instead. */
 export function print(text: string): void {

@@ -1,6 +1,6 @@
 import type { JobReport } from '../../framework/harness/job/job.ts';
-import { explainedOutcome } from '../../framework/report/text/node-explained-failure.ts';
-import type { Shrinking } from '../../framework/report/text/node-smaller-run.ts';
+import { explainedOutcome } from '../../framework/report/store/node-explained-failure.ts';
+import type { Shrinking } from '../../framework/report/store/node-smaller-run.ts';
 import type { OutcomeOptions } from '../../framework/report/text/outcome.ts';
 import { sizeText } from '../../framework/report/text/shrink.ts';
 import { Runs } from '../runs.ts';

@@ -1,5 +1,5 @@
 import { topics, type Topic, type Trace, type TraceRecord } from '../../sim/index.ts';
-import { logTermsAfter } from '../../framework/explain/state/log-terms.ts';
+import { logTermsAfter } from '../../framework/explain/trace/log-terms.ts';
 import type { JobReport } from '../../framework/harness/job/job.ts';
 import { periodicMessages } from '../../framework/report/trace/periodic.ts';
 import { causesOf } from '../../framework/report/trace/event-groups.ts';

@@ -5,7 +5,7 @@ import { findRoots } from '../../framework/go/build/node-module.ts';
 import { isGoCode } from '../../framework/go/wasm/node-loader.ts';
 import { reportEdit } from '../../framework/harness/user-code/node-inputs.ts';
 import { userFile } from '../../framework/harness/user-code/node-user-code.ts';
-import { clean, visible } from '../../framework/report/text/fold.ts';
+import { clean, visible } from '../../framework/report/fold.ts';
 import { isUsage, UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { exitCodeOfError } from '../../framework/harness/judge/exit-code.ts';
 import { watchClone } from './clone-watch.ts';

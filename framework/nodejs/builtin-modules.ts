@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events';
 import { createRequire, isBuiltin } from 'node:module';
 import { FileHandle, streamFunctions } from './disk/file-handle.ts';
-import { watchShared } from './isolation/patches.ts';
+import { watchShared } from './runtime/patches.ts';
 import { asyncHooks } from './modules/async-hooks.ts';
 import { buffer } from './modules/buffer.ts';
 import { crypto } from './modules/crypto.ts';

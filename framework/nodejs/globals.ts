@@ -1,18 +1,18 @@
 /** The global object of a simulated process. */
 import { createHash } from 'node:crypto';
 import { inspect } from 'node:util';
-import { watchShared } from './isolation/patches.ts';
-import { ABSENT_GLOBALS, LANGUAGE_BUILTINS, REFUSED_GLOBALS } from './load/global-names.ts';
+import { watchShared } from './runtime/patches.ts';
+import { ABSENT_GLOBALS, LANGUAGE_BUILTINS, REFUSED_GLOBALS } from './runtime/global-names.ts';
 import { withPromise } from './runtime/callbacks.ts';
 import { buffer } from './modules/buffer.ts';
 import { webcrypto } from './modules/crypto.ts';
 import { random } from './runtime/random.ts';
-import { date, intl, localMethods, temporal, temporalNow } from './modules/date.ts';
+import { date, intl, localMethods, temporal, temporalNow } from './runtime/date.ts';
 import { fetch } from './modules/fetch.ts';
 import { bodyClasses } from './modules/form-bodies.ts';
 import { performance, PerformanceObserver } from './modules/perf-hooks.ts';
 import { nextTick, processObject } from './modules/process.ts';
-import { createConsole } from './modules/stdio.ts';
+import { createConsole } from './runtime/stdio.ts';
 import { Timeout, timeoutSignal, timers } from './modules/timers.ts';
 import { compressionStreams } from './modules/zlib.ts';
 import { currentProcess, perProcess } from './runtime/current.ts';

@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process';
 import { builtinModules, createRequire } from 'node:module';
 import { expect, test } from 'vitest';
 import { builtinModule } from './builtin-modules.ts';
-import { LANGUAGE_BUILTINS, NEEDS_PROCESS, REPLACED } from './load/global-names.ts';
+import { LANGUAGE_BUILTINS, NEEDS_PROCESS, REPLACED } from './runtime/global-names.ts';
 import { inSomeProcess } from './runtime/current.ts';
 
 /** The other globals that only compute, or that cannot be instantiated without a refused one. */

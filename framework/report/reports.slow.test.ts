@@ -5,7 +5,7 @@ import type { SweepHeader } from '../harness/files/sweep-file.ts';
 import { Distribution } from '../harness/sweep/distribution.ts';
 import { annotations, limitAnnotations, markdown } from './export/github.ts';
 import { junitCase, junitFile, junitSuite } from './export/junit.ts';
-import { sweepsPage } from './page/sweeps-page.ts';
+import { sweepsPage } from './compare/sweeps-page.ts';
 import { summarise } from '../harness/sweep/tally.ts';
 
 const HOSTILE = `</pre><script>alert("1")</script> & ' ]]> \u0000\u001b[31m \uD800 | \`\`\` %0A`;

@@ -1,4 +1,4 @@
-import { visible } from './text/fold.ts';
+import { visible } from './fold.ts';
 
 /** Returns true if commands are printed for cmd.exe and PowerShell. A browser has no `process`. */
 function isWindows(): boolean {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { nodeProgram } from '../../framework/nodejs/index.ts';
-import { Snapshot } from '../../framework/nodejs/isolation/snapshot.ts';
+import { Snapshot } from '../../framework/nodejs/runtime/snapshot.ts';
 import { compiledFile } from '../../framework/nodejs/load/compiled-bundle.ts';
 import type { Program } from '../../sim/index.ts';
 import { runScenario } from '../testing/run-scenario.ts';

@@ -8,7 +8,7 @@ import { shrinkPlan, type ShrinkProgress } from '../../framework/harness/shrink/
 import { trialRunOf, type RunPlan } from '../../framework/harness/shrink/trial-run.ts';
 import { storedCheckName } from '../../framework/harness/judge/stored-check-names.ts';
 import { realTimeMs } from '../../framework/harness/workers/node-thread-time.ts';
-import { visible } from '../../framework/report/text/fold.ts';
+import { visible } from '../../framework/report/fold.ts';
 import { counted } from '../../framework/report/text/run.ts';
 import { isAbandoned } from './node-repeat.ts';
 import { printNow, type InCall } from './node-test-runner.ts';

@@ -5,7 +5,7 @@
 import { isBuiltin } from 'node:module';
 import { relative, resolve } from 'node:path';
 import { describeThrown } from '../../sim/index.ts';
-import { onInputs } from '../../framework/nodejs/load/inputs.ts';
+import { onInputs } from '../../framework/nodejs/runtime/inputs.ts';
 import { packageOf } from '../../framework/nodejs/runtime/call-sites.ts';
 import { measureBundles } from './node-vitest-coverage.ts';
 import { mockedModules, vitestWorker } from './node-vitest.ts';

@@ -23,7 +23,7 @@ import {
 } from '../../../framework/harness/judge/history-messages.ts';
 import { ExitCode, exitCodeOfVerdict } from '../../../framework/harness/judge/exit-code.ts';
 import type { PicturedHistory } from '../../../framework/report/page/judged-page.ts';
-import { visible } from '../../../framework/report/text/fold.ts';
+import { visible } from '../../../framework/report/fold.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { nameOfInput, openHistory } from './history-input.ts';

@@ -23,7 +23,7 @@ import {
   doubtsIn,
   duplicateWarnings,
 } from '../../../framework/harness/judge/history-messages.ts';
-import { visible } from '../../../framework/report/text/fold.ts';
+import { visible } from '../../../framework/report/fold.ts';
 import { counted, verdictText, wrap } from '../../../framework/report/text/words.ts';
 import { textWidth } from '../../../framework/report/text/node-width.ts';
 

@@ -51,7 +51,7 @@ import { asTests } from '../../reporters/grade/tests.ts';
 import { together, type Reporter } from '../../reporters/reporter.ts';
 import { withReporter } from '../../reporters/with-reporter.ts';
 import { rangeText } from '../../../framework/harness/define/seed-range.ts';
-import { clean } from '../../../framework/report/text/fold.ts';
+import { clean } from '../../../framework/report/fold.ts';
 import { typeErrorLines, typeErrors } from './watch/type-errors.ts';
 import { destinationOf } from '../../../framework/harness/files/node-destination.ts';
 import { checkReads } from '../../../framework/harness/files/node-outputs.ts';

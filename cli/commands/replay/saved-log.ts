@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { LogLine } from '../../../framework/go/course/trace/node-outline.ts';
 import { formatLogLine, logColumns, readLog } from '../../../tools/grade/go/log-file.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
-import { visible } from '../../../framework/report/text/fold.ts';
+import { visible } from '../../../framework/report/fold.ts';
 import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import { counted } from '../../../framework/report/text/run.ts';
 import { print } from '../../terminal/output.ts';

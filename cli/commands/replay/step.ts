@@ -8,7 +8,7 @@ import { exitCodeOf, ExitCode } from '../../../framework/harness/judge/exit-code
 import { commandNames, executeLine } from '../../../framework/report/step/step-command.ts';
 import { StepError } from '../../../framework/report/step/breakpoint.ts';
 import { Stepper, type SteppedRun } from '../../../framework/report/step/stepper.ts';
-import { fold } from '../../../framework/report/text/fold.ts';
+import { fold } from '../../../framework/report/fold.ts';
 import { failureBlock, runLine } from '../../../framework/report/text/run.ts';
 import { matches } from '../../../framework/report/trace/filter.ts';
 import { unmatchedTexts } from '../../../framework/report/trace/unmatched.ts';

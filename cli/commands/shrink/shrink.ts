@@ -18,7 +18,7 @@ import { shrunkBlock } from '../../../framework/report/text/shrink.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { isSmaller, planSize } from '../../../framework/harness/shrink/plan-size.ts';
 import { trialRunOf } from '../../../framework/harness/shrink/trial-run.ts';
-import { shownPlan } from '../../../framework/report/text/node-smaller-run.ts';
+import { shownPlan } from '../../../framework/report/store/node-smaller-run.ts';
 import { MAX_RUNS, type Shrunk } from '../../../framework/harness/shrink/shrink-plan.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';

@@ -18,7 +18,7 @@ import type { TestSuite } from '../../../framework/go/course/node-test-suite.ts'
 import { RunTracer } from '../../../framework/go/course/trace/node-trace-run.ts';
 import { describeWrongStep, mostSerious } from '../../../framework/go/course/trace/wrong-step.ts';
 import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
-import { clean, visible } from '../../../framework/report/text/fold.ts';
+import { clean, visible } from '../../../framework/report/fold.ts';
 import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';
 import { parseDuration } from '../../options/seeds.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';

@@ -1,5 +1,5 @@
 /** Finds the tests that the arguments of `faultlab test` select. */
-import { TEST_PACKAGES, type TestPackage } from '../../../framework/go/course/course-packages.ts';
+import { TEST_PACKAGES, type TestPackage } from '../../../framework/go/build/course-packages.ts';
 import { missingTestFiles, whyUnsupported } from '../../../framework/go/course/node-test-suite.ts';
 import type { CourseTest, TestSuite } from '../../../framework/go/course/node-test-suite.ts';
 import { labNumberIn, type Edition } from '../../../framework/go/build/edition.ts';

@@ -17,7 +17,7 @@ import { UserCodeError } from '../../../framework/harness/judge/user-code-error.
 import { availableCores } from '../../../framework/harness/workers/node-cores.ts';
 import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
-import { clean, visible } from '../../../framework/report/text/fold.ts';
+import { clean, visible } from '../../../framework/report/fold.ts';
 import { seconds } from '../../../framework/report/text/run.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import {

@@ -1,6 +1,6 @@
 import { classHeading, classLines } from '../../../tools/grade/report/grade.ts';
 import { sum } from '../../../framework/harness/sum.ts';
-import { clean, widthOf } from '../../../framework/report/text/fold.ts';
+import { clean, widthOf } from '../../../framework/report/fold.ts';
 import { counted } from '../../../framework/report/text/run.ts';
 import { roughly } from '../../terminal/estimate.ts';
 import { print } from '../../terminal/output.ts';

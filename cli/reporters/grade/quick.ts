@@ -7,7 +7,7 @@ import {
   type RowStatus,
 } from '../../../tools/grade/grade-rows.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
-import { clean, visible } from '../../../framework/report/text/fold.ts';
+import { clean, visible } from '../../../framework/report/fold.ts';
 import { counted, seconds, wrap } from '../../../framework/report/text/run.ts';
 import { print } from '../../terminal/output.ts';
 import { ProgressLine } from '../../terminal/progress.ts';

@@ -1,7 +1,7 @@
 import type { Grade } from '../../../tools/grade/grade-rows.ts';
 import { GradeTable } from '../../../tools/grade/report/grade.ts';
 import type { GradeJob } from '../../../tools/grade/solution/job.ts';
-import { visible } from '../../../framework/report/text/fold.ts';
+import { visible } from '../../../framework/report/fold.ts';
 import { print } from '../../terminal/output.ts';
 import { ProgressLine } from '../../terminal/progress.ts';
 import { pageWidth } from '../../../framework/report/text/node-width.ts';

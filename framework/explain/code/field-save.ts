@@ -3,7 +3,7 @@ import type { TraceRecord } from '../../../sim/index.ts';
 import { fieldOf } from '../../harness/record/recording.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
-import type { RunEvent } from './run-index.ts';
+import type { RunEvent } from '../trace/run-index.ts';
 
 /**
  * Returns the last save before a restart that has written a field. A save writes the field if its

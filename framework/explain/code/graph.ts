@@ -13,7 +13,7 @@ import {
 } from '../../harness/record/recording.ts';
 import type { CodeSite, CodeStep, Write } from '../../harness/record/recording.ts';
 import { captureValue } from '../../harness/value-text.ts';
-import { isNodeStart, RunIndex, type RunEvent } from './run-index.ts';
+import { isNodeStart, RunIndex, type RunEvent } from '../trace/run-index.ts';
 
 /** One execution of a site. */
 export interface GraphStep extends Dependencies {

@@ -3,7 +3,7 @@ import type { SubjectParts } from '../../harness/judge/subject.ts';
 import { isChange, type Write } from '../../harness/record/recording.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
-import { isNodeStart, type RunEvent } from './run-index.ts';
+import { isNodeStart, type RunEvent } from '../trace/run-index.ts';
 
 /**
  * Returns the event up to which a node had a value that it has lost, and the event in which a check

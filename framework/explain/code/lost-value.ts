@@ -4,7 +4,7 @@ import type { RunResult } from '../../harness/judge/result.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { isChange, type Read, type Write } from '../../harness/record/recording.ts';
-import { timeOf } from './run-index.ts';
+import { timeOf } from '../trace/run-index.ts';
 import type { Lead } from './trail.ts';
 import { countMentions } from '../../harness/judge/subject.ts';
 

@@ -3,7 +3,7 @@ import { isAwaited, type HistoryLine } from '../../harness/define/history.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import type { SubjectParts } from '../../harness/judge/subject.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
-import { hasNote, isNodeStart, timeOf } from './run-index.ts';
+import { hasNote, isNodeStart, timeOf } from '../trace/run-index.ts';
 
 export interface PendingCall {
   readonly title: string;

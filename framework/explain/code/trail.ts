@@ -1,7 +1,7 @@
 /** Follows dependencies back from the steps at which a failure shows, the nearest first. */
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { fieldOf, type Read } from '../../harness/record/recording.ts';
-import { isNodeStart } from './run-index.ts';
+import { isNodeStart } from '../trace/run-index.ts';
 
 /**
  * Copying a value adds nothing to the distance. An operand, a condition or a caller adds 1, and

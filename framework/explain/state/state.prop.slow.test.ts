@@ -12,7 +12,7 @@ import type { CodeSite } from '../../harness/record/recording.ts';
 import type { Held } from '../../harness/record/state-log.ts';
 import { StepLog } from '../../harness/record/step-log.ts';
 import { pageState } from '../../report/page/page-state.ts';
-import { changeText } from '../../report/trace/field-lines.ts';
+import { changeText } from '../../report/text/field-lines.ts';
 import { fieldChanges } from './field-changes.ts';
 import { parsePath } from './field-path.ts';
 import { ObjectHistory } from './object-history.ts';

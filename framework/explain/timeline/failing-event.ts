@@ -2,7 +2,7 @@
 import type { RunResult } from '../../harness/judge/result.ts';
 import { TICK_LABEL } from '../../../sim/machine/lab-invariant.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
-import { isNodeStart } from '../code/run-index.ts';
+import { isNodeStart } from '../trace/run-index.ts';
 import { localEventWords, messageName } from '../trace/event-words.ts';
 import { isArrival, REPLY } from '../trace/messages.ts';
 import type { Exchanges } from './exchanges.ts';

@@ -1,4 +1,4 @@
-import { isNodeStart } from '../code/run-index.ts';
+import { isNodeStart } from './run-index.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 import { wordsOf } from './words.ts';
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { UsageError } from '../../harness/judge/usage-error.ts';
-import { roleOf, TEST_PACKAGES } from '../course/course-packages.ts';
+import { roleOf, TEST_PACKAGES } from './course-packages.ts';
 import { logSwitchesIn, switchVariables, type LogSwitch } from './log-switches.ts';
 import { sourcesOf, type LabModule } from './node-module.ts';
 

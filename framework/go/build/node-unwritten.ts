@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Stub } from '../../harness/user-code/stubs.ts';
-import { isTesterFile } from '../course/course-packages.ts';
+import { isTesterFile } from './course-packages.ts';
 import { importsIn } from './imports.ts';
 import type { Lab, LabModule } from './node-module.ts';
 import { goFilesIn } from './node-sources.ts';

@@ -5,8 +5,8 @@ import { labNumberIn } from '../build/edition.ts';
 import { filesOf, type LabModule } from '../build/node-module.ts';
 import { whyRenamed } from '../build/node-renamed.ts';
 import { functionsIn } from '../build/source-text.ts';
-import { COURSE_TEST_FILE, isTesterFile, partOf, TEST_PACKAGES } from './course-packages.ts';
-import { programFile, type TestPackage } from './course-packages.ts';
+import { COURSE_TEST_FILE, isTesterFile, partOf, TEST_PACKAGES } from '../build/course-packages.ts';
+import { programFile, type TestPackage } from '../build/course-packages.ts';
 
 /** A student's code together with the tester that it is compiled with. */
 export interface TestSuite {

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Toolchain } from '../build/node-toolchain.ts';
-import { isTesterFile } from './course-packages.ts';
+import { isTesterFile } from '../build/course-packages.ts';
 
 /** The checks that `go test` runs in every supported release of Go. */
 const COMMON_FLAGS = ['atomic', 'bool', 'buildtags', 'errorsas', 'nilfunc', 'printf'].map(

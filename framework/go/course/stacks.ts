@@ -1,6 +1,6 @@
 /** Reads the stacks that Go prints. */
 import { shortFunctionName } from '../build/source-text.ts';
-import { isTesterFile } from './course-packages.ts';
+import { isTesterFile } from '../build/course-packages.ts';
 
 /** A line of the student's code or the tester. */
 export interface Frame {

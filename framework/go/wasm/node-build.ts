@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { CompileError, UserCodeError } from '../../harness/judge/user-code-error.ts';
-import { roleOf } from '../course/course-packages.ts';
+import { roleOf } from '../build/course-packages.ts';
 import { instrumentForRecording, ownPackage, recordingFlags } from '../record/node-instrument.ts';
 import type { RecordedCode } from '../record/code-tables.ts';
 import { Borrower } from './borrower.ts';

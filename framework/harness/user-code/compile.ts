@@ -3,7 +3,7 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BuildOptions, BuildResult, formatMessages, Message, Plugin } from 'esbuild';
 import { bundleBody, type BundleText, type RunScript } from '../../nodejs/load/bundle-body.ts';
-import { NODE_DEFINES } from '../../nodejs/load/global-names.ts';
+import { NODE_DEFINES } from '../../nodejs/runtime/global-names.ts';
 import { faultlabImportsIn } from './faultlab-imports.ts';
 import { UserCodeError } from '../judge/user-code-error.ts';
 

@@ -17,7 +17,7 @@ import { ownFunctionsIn, withinStep } from './node-own-sources.ts';
 import { sampleStacks, stackOf } from './node-stack.ts';
 import { WatchdogReader, watchdogMemory } from './node-watchdog.ts';
 import type { WorkerData } from './node-worker.ts';
-import { onEdit, reportInputs } from '../../nodejs/load/inputs.ts';
+import { onEdit, reportInputs } from '../../nodejs/runtime/inputs.ts';
 
 /** The number of samples of the stack that show whose code a slow check is running. */
 const CHECK_SAMPLES = 9;

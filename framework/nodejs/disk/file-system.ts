@@ -6,7 +6,7 @@ import { fileError, type SystemCode } from '../runtime/errors.ts';
 import type { SimulatedProcess } from '../runtime/simulated-process.ts';
 import { noteFaultedCall } from './faulted-calls.ts';
 import { Inodes } from './inodes.ts';
-import { APP_FOLDER } from '../load/simulated-path.ts';
+import { APP_FOLDER } from '../runtime/simulated-path.ts';
 
 export type Kind = 'file' | 'directory';
 

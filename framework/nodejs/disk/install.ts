@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { posix, relative, resolve } from 'node:path';
 import { currentProcess } from '../runtime/current.ts';
 import { fileSystem } from './file-system.ts';
-import { reportInputs } from '../load/inputs.ts';
+import { reportInputs } from '../runtime/inputs.ts';
 
 /** The files that a program needs on its disk. */
 export interface Installation {

@@ -7,8 +7,8 @@ import { warnOnce } from '../runtime/warnings.ts';
 import { posix } from 'node:path';
 import { random } from '../runtime/random.ts';
 import { currentProcess } from '../runtime/current.ts';
-import { EPOCH_MS, now } from '../modules/date.ts';
-import { outputs } from '../modules/stdio.ts';
+import { EPOCH_MS, now } from '../runtime/date.ts';
+import { outputs } from '../runtime/stdio.ts';
 import { abortError, allowType, codedError, requireType, validInteger } from '../runtime/errors.ts';
 import {
   bitsOf,

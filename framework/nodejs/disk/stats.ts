@@ -1,6 +1,6 @@
 /** Creates the objects that describe files: `Stats` and `Dirent`. */
 import host from 'node:fs';
-import { EPOCH_MS } from '../modules/date.ts';
+import { EPOCH_MS } from '../runtime/date.ts';
 import { fileSystem, NULL_DEVICE, type Kind } from './file-system.ts';
 import type { Inode } from './inodes.ts';
 

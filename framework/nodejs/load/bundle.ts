@@ -6,9 +6,9 @@ import type { BuildOptions, Message, Metafile } from 'esbuild';
 import { packageOf } from '../runtime/call-sites.ts';
 import { BUILD_SOURCES_SCRIPT } from './build-sources.ts';
 import { DECORATOR_PLUGIN } from './decorator-metadata.ts';
-import { FILE_SCOPE, GLOBALS, NODE_DEFINES, redirections } from './global-names.ts';
+import { FILE_SCOPE, GLOBALS, NODE_DEFINES, redirections } from '../runtime/global-names.ts';
 import { entryOptions } from './entry-options.ts';
-import { reportBuildInputs } from './inputs.ts';
+import { reportBuildInputs } from '../runtime/inputs.ts';
 
 /** The code of an entry file and of everything that it imports. */
 export interface Bundle {

@@ -1,6 +1,6 @@
 /** The CommonJS modules of one evaluation of a bundle. */
 import { dirname } from 'node:path';
-import { beforeModuleRuns } from '../isolation/patches.ts';
+import { beforeModuleRuns } from '../runtime/patches.ts';
 
 export interface Module {
   exports: Record<string, unknown>;

@@ -1,7 +1,7 @@
 /** Divides a bundle into the code of its files, each of which esbuild starts with a comment. */
 import { dirname, relative, sep } from 'node:path';
 import type { Bundle } from './bundle.ts';
-import { FILE_SCOPE } from './global-names.ts';
+import { FILE_SCOPE } from '../runtime/global-names.ts';
 
 /** The lines of a bundle that come from one file. Lines are counted from 0. */
 export interface Section {

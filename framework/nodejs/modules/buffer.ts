@@ -7,7 +7,7 @@ import {
 } from 'node:stream/web';
 import { runningNode } from '../running-node.ts';
 import { addHostHook } from '../runtime/host-hooks.ts';
-import { now } from './date.ts';
+import { now } from '../runtime/date.ts';
 
 // Some packages call this with `new`, so it is not an arrow function.
 function allocate(size: number): Buffer {

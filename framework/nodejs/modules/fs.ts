@@ -9,7 +9,7 @@ import { exists, operations } from '../disk/operations.ts';
 import { inThreadPool } from '../disk/thread-pool.ts';
 import { requireFunction } from '../runtime/errors.ts';
 import { simulateModule } from '../runtime/unsupported.ts';
-import { now } from './date.ts';
+import { now } from '../runtime/date.ts';
 
 export const fsPromises: object = simulateModule('fs.promises', host.promises, {
   ...Object.fromEntries(Object.entries(promising).filter(([name]) => name in host.promises)),

@@ -13,7 +13,7 @@ import type { Socket } from '../network/socket.ts';
 import { perProcess } from '../runtime/current.ts';
 import { allowType, validInteger } from '../runtime/errors.ts';
 import { rejectUse, simulateModule, unsupported } from '../runtime/unsupported.ts';
-import { now } from './date.ts';
+import { now } from '../runtime/date.ts';
 import { connect } from './net.ts';
 
 /** The fields that the host's HTTP implementation adds to a socket. */

@@ -4,7 +4,7 @@ import { inspect } from 'node:util';
 import { currentProcess, perProcess } from '../runtime/current.ts';
 import { addHostHook } from '../runtime/host-hooks.ts';
 import { rejectUse, simulateModule } from '../runtime/unsupported.ts';
-import { EPOCH_MS, uptimeMs } from './date.ts';
+import { EPOCH_MS, uptimeMs } from '../runtime/date.ts';
 
 interface Entry {
   readonly name: string;

@@ -1,10 +1,10 @@
 /** The pure functions of the host's `node:util`, and those that read or print through a process. */
 import host from 'node:util';
-import { getCallSites } from '../load/stack-traces.ts';
+import { getCallSites } from '../runtime/stack-traces.ts';
 import { currentProcess } from '../runtime/current.ts';
 import { simulateModule } from '../runtime/unsupported.ts';
-import { now } from './date.ts';
-import { stdout } from './stdio.ts';
+import { now } from '../runtime/date.ts';
+import { stdout } from '../runtime/stdio.ts';
 
 const PURE = (
   'callbackify promisify inherits format formatWithOptions inspect types diff parseEnv aborted ' +

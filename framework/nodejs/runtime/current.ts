@@ -1,5 +1,5 @@
 import { LeakError, World, type Host } from '../../../sim/index.ts';
-import { enterProcess, isolateProcess, leaveProcess } from '../isolation/patches.ts';
+import { enterProcess, isolateProcess, leaveProcess } from './patches.ts';
 import { runningNode, type NodeRun, type RunningNode } from '../running-node.ts';
 import { followEvents } from './follow-events.ts';
 import { installHostHooks } from './host-hooks.ts';

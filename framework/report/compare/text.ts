@@ -1,5 +1,5 @@
 import pc from 'picocolors';
-import { clean, widthOf } from '../text/fold.ts';
+import { clean, widthOf } from '../fold.ts';
 import { spreadText } from '../text/measurements.ts';
 import { inItsColour, verdictText, wrap } from '../text/run.ts';
 import { alignColumns } from '../text/table.ts';

@@ -1,6 +1,6 @@
 /** Places and labels the values of a comparison's first variable. */
 import { CHAR_WIDTH, type Axis } from '../figure/sheet.ts';
-import { variedNumber } from './varied-number.ts';
+import { variedNumber } from '../export/varied-number.ts';
 
 /** A range that spans this factor gets a logarithmic scale. */
 export const LOGARITHMIC_FROM = 100;

@@ -5,7 +5,7 @@ import { makePlan } from '../../harness/run/make-plan.ts';
 import { Trace } from '../../../sim/index.ts';
 import { steppedRun } from '../testing/stepped-run.ts';
 import type { SteppedRun } from '../step/stepper.ts';
-import { widthOf } from '../text/fold.ts';
+import { widthOf } from '../fold.ts';
 import { compareRuns, type Comparison } from './compare-runs.ts';
 import { comparisonData } from './json-diff.ts';
 import { planChanges } from './plan-changes.ts';

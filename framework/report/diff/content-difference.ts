@@ -1,7 +1,7 @@
 import type { TraceRecord } from '../../../sim/index.ts';
 import { fieldsText } from '../../harness/value-text.ts';
-import { toJson } from '../export/json.ts';
-import { ellipsized } from '../text/fold.ts';
+import { toJson } from '../json.ts';
+import { ellipsized } from '../fold.ts';
 import type { EventWithNotes } from '../trace/event-groups.ts';
 
 /** Describes how an event that happened in both runs differs. */

@@ -1,6 +1,6 @@
 import { groupBy } from '../../harness/group-by.ts';
 import type { HistoryLine } from '../../harness/define/history.ts';
-import { toJson } from '../export/json.ts';
+import { toJson } from '../json.ts';
 
 /** A client operation that differs between two runs. */
 export interface OperationChange {

@@ -1,7 +1,7 @@
 import { describeFault, type MessageOverride, profileByName } from '../../../sim/index.ts';
 import type { ClientPlan, Plan } from '../../harness/define/plan.ts';
 import { fieldsText } from '../../harness/value-text.ts';
-import { toJson } from '../export/json.ts';
+import { toJson } from '../json.ts';
 
 /** One difference between two plans. `a` or `b` is undefined if that plan lacks the item. */
 export interface PlanChange {

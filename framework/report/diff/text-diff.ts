@@ -3,7 +3,7 @@ import { groupBy } from '../../harness/group-by.ts';
 import { fieldsText } from '../../harness/value-text.ts';
 import { failureLine } from '../failed-check.ts';
 import { Messages } from '../../explain/trace/messages.ts';
-import { fold } from '../text/fold.ts';
+import { fold } from '../fold.ts';
 import { LineForm } from '../text/lines.ts';
 import { verdictText } from '../text/run.ts';
 import type { HistoryLine } from '../../harness/define/history.ts';

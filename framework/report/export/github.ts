@@ -6,7 +6,7 @@ import { otherTestsTexts } from '../text/other-tests.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
 import { caseCounts, type TestCase } from './test-case.ts';
 import { counted } from '../text/words.ts';
-import { visible } from '../text/fold.ts';
+import { visible } from '../fold.ts';
 
 /**
  * Returns GitHub Actions annotations for a sweep: one per kind of failure, one for nondeterminism,

@@ -3,7 +3,7 @@ import { timesOf } from '../../harness/experiment/amounts.ts';
 import type { SweepHeader } from '../../harness/files/sweep-file.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { numbersOf } from '../../harness/sweep/numbers.ts';
-import { variedNumber } from '../compare/varied-number.ts';
+import { variedNumber } from './varied-number.ts';
 
 type Cells = Map<string, number | undefined>;
 

@@ -5,7 +5,7 @@ import type { RunResult } from '../../harness/judge/result.ts';
 import { byName } from '../../harness/lists.ts';
 import { fieldsText } from '../../harness/value-text.ts';
 import { faultSpans } from '../../explain/trace/fault-spans.ts';
-import { toJson } from './json.ts';
+import { toJson } from '../json.ts';
 import { wordsOf } from '../../explain/trace/words.ts';
 import { NodeStatuses } from '../trace/statuses.ts';
 import { MessageSpans } from './message-spans.ts';

@@ -2,7 +2,7 @@ import { isEvent, type Trace, type TraceRecord } from '../../../sim/index.ts';
 import { byName } from '../../harness/lists.ts';
 import { messageOf } from '../../explain/trace/messages.ts';
 import { milliseconds } from '../text/gutter.ts';
-import { clean, cut } from '../text/fold.ts';
+import { clean, cut } from '../fold.ts';
 import { wordsOf } from '../../explain/trace/words.ts';
 import { SHIVIZ_REGEXP } from './shiviz-regexp.ts';
 import { eventGroups, nodesOf, type EventGroup } from '../trace/event-groups.ts';

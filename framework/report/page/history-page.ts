@@ -1,6 +1,6 @@
 import type { Annotation, DescribedPart, LinearizationInfo } from '../../../porcupine-ts/index.ts';
 import { VERSION } from '../../harness/define/version.ts';
-import { toJson } from '../export/json.ts';
+import { toJson } from '../json.ts';
 import {
   PART_VERDICTS,
   type Core,

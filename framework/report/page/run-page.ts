@@ -7,7 +7,7 @@ import { TEST_STEPS } from '../../harness/define/revealed.ts';
 import { NO_RECORDING } from '../../harness/record/recording.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 import { clusterData } from '../cluster/cluster-data.ts';
-import { toJson } from '../export/json.ts';
+import { toJson } from '../json.ts';
 import { packNumbers, packTexts } from './packed.ts';
 import { pageExplanation } from './page-explanation.ts';
 import { pageRecording } from './page-recording.ts';

@@ -5,7 +5,7 @@ import { parsePath } from '../../explain/state/field-path.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import type { Recording } from '../../harness/record/recording.ts';
 import type { StateRequest } from '../../harness/record/state-log.ts';
-import { changeText, SOURCE_NOTES } from '../trace/field-lines.ts';
+import { changeText, SOURCE_NOTES } from '../text/field-lines.ts';
 import type { RunEvents } from './run-events.ts';
 
 /** A condition at which `continue` stops. */

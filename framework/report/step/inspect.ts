@@ -4,7 +4,7 @@ import { fieldsText, valueText } from '../../harness/value-text.ts';
 import { callText, statusText, operationText } from '../text/state.ts';
 import { heldFieldText, type HeldState } from '../trace/held-state.ts';
 import { statesAfter, type NodeState } from '../trace/state-at.ts';
-import { clean, fold } from '../text/fold.ts';
+import { clean, fold } from '../fold.ts';
 
 const VALUE_ROOM = 200;
 

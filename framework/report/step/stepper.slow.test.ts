@@ -4,7 +4,7 @@ import type { Plan } from '../../harness/define/plan.ts';
 import { kvChaos } from '../../../scenarios/lab2-kv/kv-chaos.ts';
 import { makePlan } from '../../harness/run/make-plan.ts';
 import { steppedRun } from '../testing/stepped-run.ts';
-import { widthOf } from '../text/fold.ts';
+import { widthOf } from '../fold.ts';
 import { matches } from '../trace/filter.ts';
 import { helpLines, executeLine } from './step-command.ts';
 import { Stepper, type SteppedRun } from './stepper.ts';

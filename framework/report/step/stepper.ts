@@ -8,7 +8,7 @@ import { comparisonLines } from '../diff/text-diff.ts';
 import { milliseconds } from '../text/gutter.ts';
 import { Messages } from '../../explain/trace/messages.ts';
 import { eventLines } from '../text/event.ts';
-import { fold } from '../text/fold.ts';
+import { fold } from '../fold.ts';
 import { LineForm } from '../text/lines.ts';
 import { whyLines } from '../text/why.ts';
 import { wordsOf } from '../../explain/trace/words.ts';

@@ -1,5 +1,5 @@
 import { FileError } from '../../harness/files/file-error.ts';
-import { visible } from '../text/fold.ts';
+import { visible } from '../fold.ts';
 
 /**
  * Runs a file operation, and converts a file system error to a FileError that names the file. Other

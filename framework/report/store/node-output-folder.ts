@@ -19,7 +19,7 @@ import { makeFolder } from '../../harness/files/node-make-folder.ts';
 import { runOrigin } from './node-run-origin.ts';
 import { Trace } from '../../../sim/index.ts';
 import { TRACE_FORMAT, type TraceHeader } from '../../harness/files/trace-file.ts';
-import { toJson } from '../export/json.ts';
+import { toJson } from '../json.ts';
 import { metricsFile } from '../export/metrics-json.ts';
 import { quoted } from '../shell-word.ts';
 import type { JobReport } from '../../harness/job/job.ts';

@@ -7,7 +7,7 @@ import type { JobReport } from '../../harness/job/job.ts';
 import { wholePast } from '../../explain/questions/whole-past.ts';
 import { Exchanges } from '../../explain/timeline/exchanges.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
-import { isNodeStart } from '../../explain/code/run-index.ts';
+import { isNodeStart } from '../../explain/trace/run-index.ts';
 import { layerCallOf } from '../../harness/record/layer-call.ts';
 import { OMITTED_ELEMENT } from '../../harness/value-text.ts';
 import {
@@ -16,7 +16,7 @@ import {
   type Recording,
 } from '../../harness/record/recording.ts';
 import { isEvent, type Trace, type TraceRecord } from '../../../sim/index.ts';
-import { toJson } from '../export/json.ts';
+import { toJson } from '../json.ts';
 import {
   earlierWork,
   laterWork,
@@ -24,7 +24,7 @@ import {
   type MessageOrigin,
 } from '../trace/message-origins.ts';
 import { codeText, fittedExcerpt } from './explanation.ts';
-import { fold } from './fold.ts';
+import { fold } from '../fold.ts';
 import { LineForm } from './lines.ts';
 
 /** The number of lines for the statement that built a message. */

@@ -11,7 +11,7 @@ import {
 import { capturedText } from '../../harness/value-text.ts';
 import { valuesText } from '../trace/code-words.ts';
 import { CODE_INDENT, recordedLines } from './event.ts';
-import { fold } from './fold.ts';
+import { fold } from '../fold.ts';
 import { counted } from './run.ts';
 
 /** Returns a call's node, event and arguments, its statements in each event, and its result. */

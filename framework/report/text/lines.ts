@@ -2,7 +2,7 @@ import pc from 'picocolors';
 import type { TraceRecord } from '../../../sim/index.ts';
 import { Gutter } from './gutter.ts';
 import type { Messages } from '../../explain/trace/messages.ts';
-import { clean, cut, fold, padded, widthOf } from './fold.ts';
+import { clean, cut, fold, padded, widthOf } from '../fold.ts';
 import { linesFor, rule, type TraceForm } from './trace-form.ts';
 import { wordsOf } from '../../explain/trace/words.ts';
 import { paintOf } from './record-colours.ts';

@@ -2,7 +2,7 @@ import pc from 'picocolors';
 import type { Histogram, MetricsData } from '../../../sim/index.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { MetricsTables, thinned } from './metrics-tables.ts';
-import { clean, cut, padded, widthOf } from './fold.ts';
+import { clean, cut, padded, widthOf } from '../fold.ts';
 import { seconds, shortMs } from './run.ts';
 import {
   PERCENTILES,

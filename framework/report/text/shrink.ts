@@ -14,7 +14,7 @@ import type { Plan } from '../../harness/define/plan.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 import { isSmaller, type PlanSize } from '../../harness/shrink/plan-size.ts';
 import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
-import { clean } from './fold.ts';
+import { clean } from '../fold.ts';
 import { counted, wrap } from './run.ts';
 import { keptPremises, premisesText } from './smaller-run.ts';
 import { alignColumns } from './table.ts';

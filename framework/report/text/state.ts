@@ -5,7 +5,7 @@ import { faultSpans } from '../../explain/trace/fault-spans.ts';
 import { milliseconds } from './gutter.ts';
 import { heldFieldText, type HeldGroup } from '../trace/held-state.ts';
 import { statesAt, type NodeState } from '../trace/state-at.ts';
-import { clean, fold, padded, widthOf } from './fold.ts';
+import { clean, fold, padded, widthOf } from '../fold.ts';
 
 const MAX_NAME = 16;
 const VALUE_ROOM = 120;

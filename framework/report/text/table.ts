@@ -1,4 +1,4 @@
-import { padded, widthOf } from './fold.ts';
+import { padded, widthOf } from '../fold.ts';
 
 /** Options for {@link alignColumns}. */
 export interface ColumnLayout {

@@ -1,5 +1,5 @@
 import type { TraceRecord } from '../../../sim/index.ts';
-import { fold, padded } from './fold.ts';
+import { fold, padded } from '../fold.ts';
 import pc from 'picocolors';
 
 /** A layout that turns trace records into lines of text. */

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { recordKinds, Trace, type TraceRecord } from '../../../sim/index.ts';
 import { eventLines } from './event.ts';
-import { widthOf } from './fold.ts';
+import { widthOf } from '../fold.ts';
 import { stateLines } from './state.ts';
 import { tracePage } from './trace.ts';
 import { whyLines } from './why.ts';

@@ -3,7 +3,7 @@ import type { TraceRecord } from '../../../sim/index.ts';
 import { byName } from '../../harness/lists.ts';
 import { Messages } from '../../explain/trace/messages.ts';
 import { ColumnForm } from './columns.ts';
-import { clean } from './fold.ts';
+import { clean } from '../fold.ts';
 import { LineForm } from './lines.ts';
 import { counted } from './run.ts';
 import type { TraceForm } from './trace-form.ts';

@@ -2,7 +2,7 @@
 import { Excerpts, type CitedStep } from '../../explain/code/excerpts.ts';
 import { DependencyGraph } from '../../explain/code/graph.ts';
 import { messageBuilder } from '../../explain/code/message-builder.ts';
-import { isNodeStart } from '../../explain/code/run-index.ts';
+import { isNodeStart } from '../../explain/trace/run-index.ts';
 import { wholePast } from '../../explain/questions/whole-past.ts';
 import { Exchanges } from '../../explain/timeline/exchanges.ts';
 import { FAULT_KINDS } from '../../explain/timeline/faults.ts';

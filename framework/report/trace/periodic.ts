@@ -1,6 +1,6 @@
 /** Finds the messages that only repeat earlier ones, such as idle heartbeats and their replies. */
 import type { TraceRecord } from '../../../sim/index.ts';
-import { toJson } from '../export/json.ts';
+import { toJson } from '../json.ts';
 import { eventGroups } from './event-groups.ts';
 import { isArrival, messageOf } from '../../explain/trace/messages.ts';
 

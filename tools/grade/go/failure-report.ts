@@ -43,7 +43,7 @@ import { isUsage } from '../../../framework/harness/judge/usage-error.ts';
 import {
   explainRecorded,
   plainLines,
-} from '../../../framework/report/text/node-explained-failure.ts';
+} from '../../../framework/report/store/node-explained-failure.ts';
 import { DETAIL_WIDTH, wrapDetail, wrapStack } from './detail-lines.ts';
 import { FailureLog, type LoggedFailure } from './failure-log.ts';
 import { saveTrace } from './saved-trace.ts';

@@ -8,7 +8,7 @@ import { isSameFailure } from '../../../framework/harness/judge/failure-key.ts';
 import {
   explanationOf,
   plainLines,
-} from '../../../framework/report/text/node-explained-failure.ts';
+} from '../../../framework/report/store/node-explained-failure.ts';
 import { stackLines } from '../../../framework/report/text/run.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { describeThrown } from '../../../sim/index.ts';

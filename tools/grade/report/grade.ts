@@ -7,7 +7,7 @@ import { cleanRunsText } from './clean-runs.ts';
 import { kindKeyOf } from '../failure-kinds.ts';
 import { isOpen, statusOf, type Grade, type GradeRow } from '../grade-rows.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
-import { clean, padded } from '../../../framework/report/text/fold.ts';
+import { clean, padded } from '../../../framework/report/fold.ts';
 import {
   counted,
   inItsColour,

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { realpathSync } from 'node:fs';
 import { relative, sep } from 'node:path';
-import { isChallenge } from '../../../framework/go/course/course-packages.ts';
+import { isChallenge } from '../../../framework/go/build/course-packages.ts';
 import {
   missingTestFiles,
   untestedPackages,

@@ -1,5 +1,5 @@
 /** The stages in which a grade runs its tests. */
-import { TEST_PACKAGES } from '../../../framework/go/course/course-packages.ts';
+import { TEST_PACKAGES } from '../../../framework/go/build/course-packages.ts';
 import type { CourseTest, TestSuite } from '../../../framework/go/course/node-test-suite.ts';
 import type { GradedTest } from '../grading.ts';
 import type { Authorship } from '../authorship.ts';

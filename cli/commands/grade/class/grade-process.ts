@@ -1,6 +1,6 @@
 /** The entry point of the process that grades one submission. See isolated.ts. */
 import { unjudged } from '../../../../tools/grade/grade-rows.ts';
-import { toJson } from '../../../../framework/report/export/json.ts';
+import { toJson } from '../../../../framework/report/json.ts';
 import { describeThrown } from '../../../../sim/index.ts';
 import { loadPacks } from '../../../load-packs.ts';
 import {

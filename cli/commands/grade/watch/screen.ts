@@ -1,7 +1,7 @@
 /** Draws the one screen of `grade --watch`. */
 import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
-import { visible, widthOf } from '../../../../framework/report/text/fold.ts';
+import { visible, widthOf } from '../../../../framework/report/fold.ts';
 import { textWidth } from '../../../../framework/report/text/node-width.ts';
 import type { WatchScreen } from '../../../watch/watch-rounds.ts';
 import { typeErrorLines } from './type-errors.ts';

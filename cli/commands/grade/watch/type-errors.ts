@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import pc from 'picocolors';
 import { isFolder } from '../../../../framework/harness/user-code/node-source-folder.ts';
-import { clean } from '../../../../framework/report/text/fold.ts';
+import { clean } from '../../../../framework/report/fold.ts';
 import { counted, wrap } from '../../../../framework/report/text/run.ts';
 
 const MAX_SHOWN = 2;

@@ -12,7 +12,7 @@ import { inferFields } from '../../wasm/node-program.ts';
 import type { WatchInvariants } from '../../wasm/raft-fields/invariant-watch.ts';
 import { readConfig } from '../../wasm/raft-fields/node-config.ts';
 import { withoutFields, type Inference } from '../../wasm/raft-fields/node-infer-fields.ts';
-import { isScriptFile } from '../course-packages.ts';
+import { isScriptFile } from '../../build/course-packages.ts';
 import { stuckHolders } from '../explain.ts';
 import { buildTests, type BuildResult, type Variant } from '../node-build-tests.ts';
 import { OUTPUT_FILE, runTest, type RunSettings } from '../node-run-test.ts';

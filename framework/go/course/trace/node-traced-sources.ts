@@ -5,7 +5,7 @@ import type { LabModule } from '../../build/node-module.ts';
 import { functionsIn, maskCommentsAndLiterals, statementsIn } from '../../build/source-text.ts';
 import { LOGGING_FUNCTION } from '../../build/source-text.ts';
 import { ownPackage, RECORDER_PACKAGE } from '../../record/node-instrument.ts';
-import { roleOf } from '../course-packages.ts';
+import { roleOf } from '../../build/course-packages.ts';
 
 const TRACER_PACKAGE = 'faultlab/tracer';
 

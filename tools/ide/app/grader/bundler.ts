@@ -13,7 +13,7 @@ import {
 } from '../../../../framework/harness/user-code/declared-exports.ts';
 import type { Entry, SourceFolder } from '../../../../framework/harness/user-code/layer-files.ts';
 import { UserCodeError } from '../../../../framework/harness/judge/user-code-error.ts';
-import { NODE_USE } from '../../../../framework/nodejs/load/global-names.ts';
+import { NODE_USE } from '../../../../framework/nodejs/runtime/global-names.ts';
 import type { Files } from '../../page-data.ts';
 import { placeInBundle } from '../bundle-place.ts';
 import { modules } from '../modules.ts';

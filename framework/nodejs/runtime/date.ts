@@ -1,6 +1,6 @@
 /** Simulates `Date` on the node's clock. Every node has the time zone UTC and the locale en-US. */
-import { currentProcess } from '../runtime/current.ts';
-import { mapValues } from '../runtime/callbacks.ts';
+import { currentProcess } from './current.ts';
+import { mapValues } from './callbacks.ts';
 
 /** The date at which every run starts: 2025-01-01T00:00:00Z. */
 export const EPOCH_MS: number = Date.UTC(2025, 0, 1);

@@ -1,9 +1,9 @@
 /** Words the loop of a stall: each repeated step once, with its count and its changing numbers. */
 import { groupBy } from '../../harness/group-by.ts';
 import { byName } from '../../harness/lists.ts';
-import { differences, isEqual, pathText } from '../timeline/differences.ts';
-import { byTime, timeText, WHOLE, type Fact, type Past, type Row } from '../timeline/fact.ts';
-import { nodesText } from '../timeline/lines.ts';
+import { differences, isEqual, pathText } from './differences.ts';
+import { byTime, timeText, WHOLE, type Fact, type Past, type Row } from './fact.ts';
+import { nodesText } from './lines.ts';
 import { contentOf, linkOf, type Repetition, type Stall } from './repetitions.ts';
 
 /** A line names at most this many numbers that change. */

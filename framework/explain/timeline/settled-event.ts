@@ -1,7 +1,7 @@
 /** Finds the event up to which the code of a stall must be recorded. */
 import { AGE_MIN } from '../code/pending-calls.ts';
-import type { Past } from '../timeline/fact.ts';
-import { FAULT_KINDS } from '../timeline/faults.ts';
+import type { Past } from './fact.ts';
+import { FAULT_KINDS } from './faults.ts';
 import type { Repetition, Stall } from './repetitions.ts';
 
 /** A recording ends this many rounds after the last step that was new. */

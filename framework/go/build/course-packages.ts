@@ -1,5 +1,5 @@
 /** Describes the packages in which each year of the course ships its tests. */
-import { labNumberIn, type Edition } from '../build/edition.ts';
+import { labNumberIn, type Edition } from './edition.ts';
 import type { SourceRole } from './instrument.ts';
 
 /** A package in which the course ships tests. */

@@ -8,8 +8,8 @@ import type { ShrinkProgress, Shrunk } from '../../harness/shrink/shrink-plan.ts
 import { shrinkForReport, type Runs } from '../../harness/shrink/shrink-run.ts';
 import { limitOf } from '../../harness/workers/node-limits.ts';
 import { describeThrown } from '../../../sim/index.ts';
-import { writeShrunkPlan } from '../store/node-output-folder.ts';
-import { ShrinkingFile } from '../store/node-shrinking-file.ts';
+import { writeShrunkPlan } from './node-output-folder.ts';
+import { ShrinkingFile } from './node-shrinking-file.ts';
 
 /** How a command lets a report shrink its failure. */
 export interface Shrinking {

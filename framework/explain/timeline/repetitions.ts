@@ -3,9 +3,9 @@
  * liveness. The loop consists of the steps that were still being repeated at the end.
  */
 import { groupBy } from '../../harness/group-by.ts';
-import { byTime, type Fact, type Past } from '../timeline/fact.ts';
-import { FAULT_KINDS } from '../timeline/faults.ts';
-import { outlineOf } from '../timeline/outline.ts';
+import { byTime, type Fact, type Past } from './fact.ts';
+import { FAULT_KINDS } from './faults.ts';
+import { outlineOf } from './outline.ts';
 
 /** One step of a loop. */
 export interface Repetition {

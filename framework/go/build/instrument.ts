@@ -1,7 +1,7 @@
 /** Inserts calls to the hooks of runtime/hooks.go into Go source, without moving any line. */
-import { beforeEachJump, withInsertions, type Insertion, type Loop } from '../build/loops.ts';
-import { closingBracket, LOGGING_FUNCTION } from '../build/source-text.ts';
-import { functionsIn, maskCommentsAndLiterals, statementsIn } from '../build/source-text.ts';
+import { beforeEachJump, withInsertions, type Insertion, type Loop } from './loops.ts';
+import { closingBracket, LOGGING_FUNCTION } from './source-text.ts';
+import { functionsIn, maskCommentsAndLiterals, statementsIn } from './source-text.ts';
 
 /** A file belongs to the student's solution, the course's tester, or its linearizability model. */
 export type SourceRole = 'solution' | 'tester' | 'model';

@@ -5,7 +5,7 @@ import { nodeHost } from '../../harness/run/node-host.ts';
 import { runPlan } from '../../harness/run/run-plan.ts';
 import { Trace, type Env } from '../../../sim/index.ts';
 import { falseLines } from '../testing/false-lines.ts';
-import { failureTimeline } from '../timeline/timeline.ts';
+import { failureTimeline } from './timeline.ts';
 
 /** Runs a client's round every 100 ms until a deadline, and returns the stem and the loop. */
 async function stallOf(

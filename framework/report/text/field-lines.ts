@@ -8,9 +8,9 @@ import { fitting, timeText, type Past } from '../../explain/timeline/fact.ts';
 import { sentenceOf } from '../../explain/timeline/lines.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import type { Recording } from '../../harness/record/recording.ts';
-import { clean, padded } from '../text/fold.ts';
-import { sourceRows } from '../text/explanation.ts';
-import { counted } from '../text/run.ts';
+import { clean, padded } from '../fold.ts';
+import { sourceRows } from './explanation.ts';
+import { counted } from './run.ts';
 
 /** A list that would take more lines than this is folded by statement. */
 const LINES_MAX = 23;

@@ -12,9 +12,9 @@ import { EventEmitter } from 'node:events';
 import stream from 'node:stream';
 import { isGuardProxy } from '../../../sim/index.ts';
 import { atRunEnd, runningNode, type NodeRun } from '../running-node.ts';
-import { isHostHook } from '../runtime/host-hooks.ts';
-import type { SimulatedProcess } from '../runtime/simulated-process.ts';
-import { isGuarded, isStandIn } from '../runtime/stand-ins.ts';
+import { isHostHook } from './host-hooks.ts';
+import type { SimulatedProcess } from './simulated-process.ts';
+import { isGuarded, isStandIn } from './stand-ins.ts';
 import { propertyOf, setProperty, Snapshot, type Change } from './snapshot.ts';
 
 /** The event loop saves and restores these properties of `Error` itself. */

@@ -10,14 +10,14 @@ import { otherTestsTexts } from '../text/other-tests.ts';
 import { failedShare } from '../text/sweep.ts';
 import { counted } from '../text/words.ts';
 import { seconds, shortMs, spelled, titleOf } from '../text/run.ts';
-import { html, htmlDocument, type Markup } from './document.ts';
-import { verdictMark } from './verdict-mark.ts';
-import { histogram } from './histogram.ts';
+import { html, htmlDocument, type Markup } from '../page/document.ts';
+import { verdictMark } from '../page/verdict-mark.ts';
+import { histogram } from '../page/histogram.ts';
 import { failureTitle } from '../failed-check.ts';
 import { sum } from '../../harness/sum.ts';
 import { measuredSweepText } from '../text/measurements.ts';
-import { comparisonsOf, partialSeedsText } from '../compare/comparison.ts';
-import { comparisonSection } from '../compare/page.ts';
+import { comparisonsOf, partialSeedsText } from './comparison.ts';
+import { comparisonSection } from './page.ts';
 import { sweepCaveats, sweepSurvivalTexts } from '../text/survival.ts';
 
 /** One of the slowest runs of a sweep. */

@@ -1,4 +1,4 @@
-import { callSites, sourceOfFrame } from '../runtime/call-sites.ts';
+import { callSites, sourceOfFrame } from './call-sites.ts';
 import { simulatedPathOf } from './simulated-path.ts';
 
 const errorText = Error.prototype.toString;

@@ -15,11 +15,11 @@ import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/re
 import type { JobReport } from '../../harness/job/job.ts';
 import { needsShrinking, removableFaults, type Runs } from '../../harness/shrink/shrink-run.ts';
 import { quoted } from '../shell-word.ts';
-import { EXPLANATION_LINES, explanationLines } from './explanation.ts';
-import { formatTimeline, type TimelineOptions } from './failure-timeline.ts';
+import { EXPLANATION_LINES, explanationLines } from '../text/explanation.ts';
+import { formatTimeline, type TimelineOptions } from '../text/failure-timeline.ts';
 import { smallerRun, type Shrinking, type SmallerRun } from './node-smaller-run.ts';
-import { hasTimeline, outcomeText, type OutcomeOptions } from './outcome.ts';
-import { premisesText, shrinkingText } from './smaller-run.ts';
+import { hasTimeline, outcomeText, type OutcomeOptions } from '../text/outcome.ts';
+import { premisesText, shrinkingText } from '../text/smaller-run.ts';
 import {
   failureFoot,
   questionLines,
@@ -27,11 +27,11 @@ import {
   failureTitle,
   wrap,
   type Questions,
-} from './run.ts';
+} from '../text/run.ts';
 import { analyze, stallSettledEvent, type TracedFailure } from '../../explain/timeline/timeline.ts';
 import { firstUnanswered } from '../../explain/timeline/requests.ts';
 import { Trace } from '../../../sim/index.ts';
-import { textWidth } from './node-width.ts';
+import { textWidth } from '../text/node-width.ts';
 
 /** If a report has a limit on its lines, the excerpt gets at most this share of them. */
 const CODE_SHARE = 0.4;

@@ -1,5 +1,5 @@
 import { isAbsolute, posix, relative, sep } from 'node:path';
-import { currentProcess, isSimulating } from '../runtime/current.ts';
+import { currentProcess, isSimulating } from './current.ts';
 
 /** The folder in which a program finds its own code. */
 export const APP_FOLDER = '/app';

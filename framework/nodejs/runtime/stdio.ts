@@ -3,12 +3,12 @@ import { Console } from 'node:console';
 import { Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { format, inspect } from 'node:util';
-import { watchShared } from '../isolation/patches.ts';
+import { watchShared } from './patches.ts';
 import { isScenarioCallback } from '../running-node.ts';
-import { mapValues } from '../runtime/callbacks.ts';
-import { currentProcess, perProcess } from '../runtime/current.ts';
-import { LoopReference } from '../runtime/event-loop.ts';
-import type { SimulatedProcess } from '../runtime/simulated-process.ts';
+import { mapValues } from './callbacks.ts';
+import { currentProcess, perProcess } from './current.ts';
+import { LoopReference } from './event-loop.ts';
+import type { SimulatedProcess } from './simulated-process.ts';
 import { uptimeMs } from './date.ts';
 
 type OutputName = 'stdout' | 'stderr';
