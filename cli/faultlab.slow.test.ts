@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { copyPath } from '../framework/harness/files/node-copy.ts';
+import { copyPath } from '../framework/common/node-copy.ts';
 
 test('in a package that was not built, the command says what to do', () => {
   const root = mkdtempSync(join(tmpdir(), 'faultlab-unbuilt-'));

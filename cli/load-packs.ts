@@ -1,5 +1,5 @@
-import { checkPacks } from '../framework/harness/pack/check-packs.ts';
-import { loadUserPack } from '../framework/harness/user-code/node-user-packs.ts';
+import { checkPacks } from '../framework/pack/check-packs.ts';
+import { loadUserPack } from '../framework/loader/user-code/node-user-packs.ts';
 import { userModules } from '../scenarios/node-catalogue.ts';
 import { packs } from '../scenarios/loaded-packs.ts';
 import { Runs } from './runs.ts';

@@ -1,7 +1,7 @@
 import { Command, CommanderError } from 'commander';
-import { ExitCode, exitCodeOfError } from '../framework/harness/judge/exit-code.ts';
+import { ExitCode, exitCodeOfError } from '../framework/definitions/judge/exit-code.ts';
 import { visible } from '../framework/report/fold.ts';
-import { VERSION } from '../framework/harness/define/version.ts';
+import { VERSION } from '../framework/common/version.ts';
 import { onBuildProgress } from '../framework/go/build/node-build-progress.ts';
 import { addBugs } from './definitions/bugs.ts';
 import { addCheck, addVerify } from './definitions/checking.ts';
@@ -16,7 +16,7 @@ import { type PackOptions, rejectRepeatedOptions } from './options/target-option
 import { formatHelp, formatShortHelp, HELP_ALL } from './short-help.ts';
 import { forgetNotes } from './terminal/output.ts';
 import { overrideProgress, setIdle, watchTerminal } from './terminal/progress.ts';
-import { isUsage, UsageError } from '../framework/harness/judge/usage-error.ts';
+import { isUsage, UsageError } from '../framework/common/usage-error.ts';
 import { drawRandomSeed } from './definitions/shared.ts';
 import { checkOutputOptions } from './options/output-options.ts';
 
@@ -163,7 +163,7 @@ async function printError(error: unknown): Promise<number> {
   if (isUsage(error)) process.stderr.write(`faultlab: ${visible(error.message)}\n`);
   else {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    const { inOwnSources } = await import('../framework/harness/workers/node-own-sources.ts');
+    const { inOwnSources } = await import('../framework/loader/workers/node-own-sources.ts');
     process.stderr.write(`faultlab: ${visible(inOwnSources(text))}\n`);
     process.stderr.write('This is a bug in Faultlab: please report it.\n');
   }

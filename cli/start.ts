@@ -1,4 +1,4 @@
-import { endIdleThreads } from '../framework/harness/workers/node-idle-threads.ts';
+import { endIdleThreads } from '../framework/loader/workers/node-idle-threads.ts';
 import { main } from './main.ts';
 
 void main().then(endIdleThreads);

@@ -10,7 +10,7 @@ import {
 } from '../kvsrv/index.ts';
 import { shardLayers as reference, type Lab5Layers } from './lab5-shardkv/cluster.ts';
 import { runExperiment } from './testing/run-experiment.ts';
-import { forwardMethods } from '../framework/harness/workload/forward-methods.ts';
+import { forwardMethods } from '../framework/authoring/workload/forward-methods.ts';
 
 /** A class, because a spread would lose its method, and an unbound call its private field. */
 class Addition {

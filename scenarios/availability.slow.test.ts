@@ -1,7 +1,7 @@
 /** An experiment demands progress during the faults that a service tolerates, and only then. */
 import { describe, expect, test } from 'vitest';
 import type { Settings } from '../framework/harness/experiment/settings.ts';
-import { parsePlan } from '../framework/harness/files/plan-file.ts';
+import { parsePlan } from '../framework/definitions/files/plan-file.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';
 import { summarise } from '../framework/harness/sweep/tally.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { bugsOf } from '../framework/harness/pack/pack.ts';
+import { bugsOf } from '../framework/pack/pack.ts';
 import { packs } from './catalogue.ts';
 import { proveBug } from './testing/prove-bug.ts';
 

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { packageFile } from '../framework/harness/files/node-package-file.ts';
-import { parseRegression } from '../framework/harness/files/regression-file.ts';
-import { storedCheckName } from '../framework/harness/judge/stored-check-names.ts';
+import { packageFile } from '../framework/common/node-package-file.ts';
+import { parseRegression } from '../framework/definitions/files/regression-file.ts';
+import { storedCheckName } from '../framework/definitions/define/stored-check-names.ts';
 import { RAFT_CHECKS } from '../raft/checking/check-names.ts';
 import { regressionFiles } from '../framework/report/store/node-find-regressions.ts';
 import { observers } from './stricter.ts';

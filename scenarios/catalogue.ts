@@ -1,4 +1,4 @@
-import type { Pack } from '../framework/harness/pack/pack.ts';
+import type { Pack } from '../framework/pack/pack.ts';
 import { aurora } from '../systems/aurora/system.ts';
 import { chainReplication } from '../systems/chain-replication/system.ts';
 import { frangipani } from '../systems/frangipani/system.ts';

@@ -1,7 +1,7 @@
 /** Runs each lab's reference implementation as a whole, under faults and with all its checks. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { JsonObject } from '../framework/harness/define/plan.ts';
-import { Registry } from '../framework/harness/pack/registry.ts';
+import type { JsonObject } from '../framework/definitions/define/plan.ts';
+import { Registry } from '../framework/pack/registry.ts';
 import { summarise } from '../framework/harness/sweep/tally.ts';
 import { runScenario } from '../tools/testing/run-scenario.ts';
 import { labPacks } from './labs.ts';

@@ -3,7 +3,7 @@
  * user of a layer can see, a safety property of the paper, or a limit that a handout gives as a
  * number. check-classes.slow.test.ts shows the run in which each broken commitment does harm.
  */
-import type { CheckClasses } from '../framework/harness/judge/check-class.ts';
+import type { CheckClasses } from '../framework/definitions/define/check-class.ts';
 import { RAFT_CHECKS } from '../raft/checking/check-names.ts';
 
 const commitments = [

@@ -6,7 +6,7 @@ import { packs } from './catalogue.ts';
 import { checkClasses } from './check-classes.ts';
 import { gradedTests, hintOn } from '../tools/grade/grading.ts';
 import { worldHints } from '../tools/grade/world-hints.ts';
-import { Registry } from '../framework/harness/pack/registry.ts';
+import { Registry } from '../framework/pack/registry.ts';
 import { suiteOf } from '../tools/grade/suite.ts';
 
 /** Returns the check names in a lab's sources, from calls such as `t.expect('name', ...)`. */
@@ -95,7 +95,7 @@ describe('hints', () => {
     const check = 'the leader and the term do not change while nothing fails';
 
     expect(hintOn(packs, 3, `premise: ${check}`)).toBe(hintOn(packs, 3, check));
-    const shared = ['../framework/harness/define', '../framework/harness/workload'];
+    const shared = ['../framework/definitions/define', '../framework/authoring/workload'];
     const folders = [...labs.map(({ name }) => name), ...shared];
     const ofWorld = worldHints.flatMap(({ checks }) => checks);
     const there = new Set([...folders.flatMap(checksIn), ...otherNames(), ...ofWorld]);
@@ -104,7 +104,7 @@ describe('hints', () => {
   });
 
   test('of the other systems refer only to checks that their sources name', () => {
-    const sources = ['../systems/', '../framework/harness/'].flatMap((folder) => {
+    const sources = ['../systems/', '../framework/'].flatMap((folder) => {
       const root = new URL(folder, import.meta.url);
       return readdirSync(root, { recursive: true, encoding: 'utf8' })
         .filter((file) => file.endsWith('.ts') && !/(hints|\.test)\.ts$/.test(file))

@@ -4,18 +4,18 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { RENAMED_CHECKS } from '../framework/harness/judge/stored-check-names.ts';
+import { RENAMED_CHECKS } from '../framework/definitions/define/stored-check-names.ts';
 import { TIMED_CHECKS } from './lab3-raft/timing.ts';
 import { stricter } from './stricter.ts';
 
 const LISTS: Readonly<Record<string, readonly string[]>> = {
-  'framework/harness/judge/stored-check-names.ts': Object.values(RENAMED_CHECKS),
+  'framework/definitions/define/stored-check-names.ts': Object.values(RENAMED_CHECKS),
   'scenarios/lab3-raft/timing.ts': TIMED_CHECKS,
   'scenarios/stricter.ts': stricter,
 };
 
 const root = new URL('../', import.meta.url);
-const sources = ['framework/harness/', 'raft/', 'scenarios/', 'systems/']
+const sources = ['framework/', 'raft/', 'scenarios/', 'systems/']
   .flatMap((folder) =>
     readdirSync(new URL(folder, root), { recursive: true, encoding: 'utf8' }).map(
       (file) => folder + file.replaceAll('\\', '/'),

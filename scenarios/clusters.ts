@@ -1,6 +1,9 @@
 /** The parts that the labs' declarations of their clusters share. */
-import type { ClusterDeclaration, ToleratedFaults } from '../framework/harness/define/cluster.ts';
-import type { Tester } from '../framework/harness/define/tester.ts';
+import type {
+  ClusterDeclaration,
+  ToleratedFaults,
+} from '../framework/definitions/define/cluster.ts';
+import type { Tester } from '../framework/definitions/define/tester.ts';
 import { profileByName } from '../sim/index.ts';
 
 /** The handouts' limits for committing a command, and for a get or put, in ms. */

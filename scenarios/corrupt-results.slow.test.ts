@@ -1,8 +1,8 @@
 /** Corrupts one result of each kind of operation in each lab and system, and expects a failure. */
 import { expect, test } from 'vitest';
-import { mainScenarioOf } from '../framework/harness/pack/pack.ts';
-import type { Plan } from '../framework/harness/define/plan.ts';
-import type { Scenario } from '../framework/harness/define/scenario.ts';
+import { mainScenarioOf } from '../framework/pack/pack.ts';
+import type { Plan } from '../framework/definitions/define/plan.ts';
+import type { Scenario } from '../framework/definitions/define/scenario.ts';
 import { makePlan } from '../framework/harness/run/make-plan.ts';
 import { packs } from './catalogue.ts';
 import { corruptionsOf, hasContent, runIntercepted } from './testing/corrupt-results.ts';

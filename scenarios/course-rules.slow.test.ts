@@ -8,7 +8,7 @@ import {
   type MakeShardCtrler,
   type ShardConfig,
 } from '../shardkv/index.ts';
-import { Registry } from '../framework/harness/pack/registry.ts';
+import { Registry } from '../framework/pack/registry.ts';
 import { runScenario } from '../tools/testing/run-scenario.ts';
 import { packs } from './catalogue.ts';
 

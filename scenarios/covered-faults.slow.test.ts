@@ -1,6 +1,6 @@
 /** The further faults under which progress is due, and the promises that nobody has made. */
 import { describe, expect, test } from 'vitest';
-import { defineScenario } from '../framework/harness/index.ts';
+import { defineScenario } from '../framework/authoring/index.ts';
 import type { Run } from '../framework/harness/run/run-plan.ts';
 import { summarise } from '../framework/harness/sweep/tally.ts';
 import { passText } from '../framework/report/text/pass.ts';

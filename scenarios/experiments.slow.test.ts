@@ -1,9 +1,9 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import type { Plan } from '../framework/harness/define/plan.ts';
-import { defineScenario } from '../framework/harness/define/scenario.ts';
+import type { Plan } from '../framework/definitions/define/plan.ts';
+import { defineScenario } from '../framework/definitions/define/scenario.ts';
 import { parseExperiment, type Settings } from '../framework/harness/experiment/settings.ts';
-import { parsePlan } from '../framework/harness/files/plan-file.ts';
-import { Target } from '../framework/harness/load/node-target.ts';
+import { parsePlan } from '../framework/definitions/files/plan-file.ts';
+import { Target } from '../framework/loader/load/node-target.ts';
 import { makePlan, type PlanOverrides } from '../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';

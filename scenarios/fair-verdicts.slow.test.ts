@@ -1,14 +1,14 @@
 /** Tests the means by which an experiment avoids blaming correct code. */
 import { describe, expect, test } from 'vitest';
-import { MAX_SERVERS } from '../framework/harness/define/experiment-support.ts';
-import type { JsonObject, Plan } from '../framework/harness/define/plan.ts';
-import { defineScenario } from '../framework/harness/define/scenario.ts';
-import { worldChoices } from '../framework/harness/define/world-choices.ts';
+import { MAX_SERVERS } from '../framework/definitions/define/experiment-support.ts';
+import type { JsonObject, Plan } from '../framework/definitions/define/plan.ts';
+import { defineScenario } from '../framework/definitions/define/scenario.ts';
+import { worldChoices } from '../framework/definitions/define/world-choices.ts';
 import { parseExperiment } from '../framework/harness/experiment/settings.ts';
 import { isOpenScenario, makePlan } from '../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';
-import { brokenDeclarations } from '../framework/harness/system/declared-assumptions.ts';
+import { brokenDeclarations } from '../framework/authoring/system/declared-assumptions.ts';
 import { reasonLines } from '../framework/report/text/run.ts';
 import { makeKvServer, type GetArgs, type MakeKvServer } from '../kvsrv/index.ts';
 import type { FaultAction } from '../sim/index.ts';

@@ -1,7 +1,7 @@
 /** Tests that every numbered rule of the handouts has checks, and an edit that breaks it. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { packageFile } from '../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../framework/common/node-package-file.ts';
 import { packs } from './catalogue.ts';
 import { observers } from './stricter.ts';
 import { lists, partsOfRules } from './testing/rule-lists.ts';

@@ -4,14 +4,14 @@
  * that another component can make fail is therefore not listed under the rules of one component.
  */
 import { z } from 'zod';
-import type { HandoutRule } from '../framework/harness/define/handout-rule.ts';
-import type { Hint } from '../framework/harness/pack/pack.ts';
-import type { Scenario } from '../framework/harness/define/scenario.ts';
+import type { HandoutRule } from '../framework/definitions/define/handout-rule.ts';
+import type { Hint } from '../framework/pack/pack.ts';
+import type { Scenario } from '../framework/definitions/define/scenario.ts';
 import { CHECK_RULES } from '../framework/harness/run/run-checks.ts';
-import { withSkippableFaults } from '../framework/harness/workload/rpc-faults.ts';
+import { withSkippableFaults } from '../framework/authoring/workload/rpc-faults.ts';
 import { observers } from './stricter.ts';
 import { checkClasses } from './check-classes.ts';
-import { turningOff } from '../framework/harness/define/check-switches.ts';
+import { turningOff } from '../framework/definitions/define/check-switches.ts';
 
 const checkRulesField = turningOff(
   'the rules of the handout',

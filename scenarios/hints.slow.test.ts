@@ -13,9 +13,9 @@ import {
   type MakeShardCtrler,
   type ShardConfig,
 } from '../shardkv/index.ts';
-import type { Layers } from '../framework/harness/define/scenario.ts';
-import { Registry } from '../framework/harness/pack/registry.ts';
-import type { RunResult } from '../framework/harness/judge/result.ts';
+import type { Layers } from '../framework/definitions/define/scenario.ts';
+import { Registry } from '../framework/pack/registry.ts';
+import type { RunResult } from '../framework/definitions/judge/result.ts';
 import { hintOn, hintToShow } from '../tools/grade/grading.ts';
 import { runScenario } from '../tools/testing/run-scenario.ts';
 import { packs } from './catalogue.ts';

@@ -1,4 +1,4 @@
-import type { LabComponent } from '../framework/harness/define/lab-component.ts';
+import type { LabComponent } from '../framework/definitions/define/lab-component.ts';
 
 const ON_RAFT: Pick<LabComponent, 'buildsOn' | 'snapshots'> = {
   buildsOn: ['3A', '3B', '3C'],

@@ -1,4 +1,4 @@
-import type { Pack } from '../framework/harness/pack/pack.ts';
+import type { Pack } from '../framework/pack/pack.ts';
 import { lab1 } from './lab1-mapreduce/pack.ts';
 import { lab2 } from './lab2-kv/pack.ts';
 import { lab3 } from './lab3-raft/pack.ts';

@@ -4,9 +4,9 @@ import { expect, test } from 'vitest';
 import { falseLines } from '../framework/explain/testing/false-lines.ts';
 import type { JobReport } from '../framework/harness/job/job.ts';
 import { failureTimelineLines } from '../framework/report/text/failure-timeline.ts';
-import { showsView } from '../framework/harness/record/layer-call.ts';
-import { Registry } from '../framework/harness/pack/registry.ts';
-import type { RunResult } from '../framework/harness/judge/result.ts';
+import { showsView } from '../framework/definitions/recording/layer-call.ts';
+import { Registry } from '../framework/pack/registry.ts';
+import type { RunResult } from '../framework/definitions/judge/result.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import type { CoordinatorView, TaskView } from '../mapreduce/index.ts';
 import { Trace, World, type Env } from '../sim/index.ts';
@@ -14,7 +14,7 @@ import { traceTasks } from './lab1-mapreduce/task-trace.ts';
 import { MachineTrace, UNSHARDED } from './lab4-kvraft/machine-trace.ts';
 import { packs } from './catalogue.ts';
 import { userModules } from './node-catalogue.ts';
-import { Target } from '../framework/harness/load/node-target.ts';
+import { Target } from '../framework/loader/load/node-target.ts';
 
 const registry = new Registry(packs);
 

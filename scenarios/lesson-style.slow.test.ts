@@ -1,6 +1,6 @@
 /** Checks the rules that make the built-in lessons teach, as docs/views.md states them. */
 import { describe, expect, test } from 'vitest';
-import type { LessonStep } from '../framework/harness/pack/lesson.ts';
+import type { LessonStep } from '../framework/pack/lesson.ts';
 import { packs } from './catalogue.ts';
 
 const lessons = packs

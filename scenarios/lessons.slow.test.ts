@@ -5,22 +5,22 @@
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { Registry } from '../framework/harness/pack/registry.ts';
-import { attemptSpec, gradeAttempt, type Challenge } from '../framework/harness/pack/challenge.ts';
-import { executeSpec, type SpecOutcome } from '../framework/harness/live/execute-spec.ts';
+import { Registry } from '../framework/pack/registry.ts';
+import { attemptSpec, gradeAttempt, type Challenge } from '../framework/pack/challenge.ts';
+import { executeSpec, type SpecOutcome } from '../framework/loader/live/execute-spec.ts';
 import {
   stepSpec,
   type Highlight,
   type Lesson,
   type LessonStep,
   type Shown,
-} from '../framework/harness/pack/lesson.ts';
-import type { Move } from '../framework/harness/pack/moves.ts';
-import { parseRunSpec } from '../framework/harness/live/parse-run-spec.ts';
-import { isPlayable, playgroundSpec } from '../framework/harness/live/playground-spec.ts';
-import type { RunSpec } from '../framework/harness/pack/run-spec.ts';
+} from '../framework/pack/lesson.ts';
+import type { Move } from '../framework/pack/moves.ts';
+import { parseRunSpec } from '../framework/loader/live/parse-run-spec.ts';
+import { isPlayable, playgroundSpec } from '../framework/loader/live/playground-spec.ts';
+import type { RunSpec } from '../framework/pack/run-spec.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
-import { packageFile } from '../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../framework/common/node-package-file.ts';
 import {
   clusterData,
   finalState,

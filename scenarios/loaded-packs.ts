@@ -1,4 +1,4 @@
-import type { Pack } from '../framework/harness/pack/pack.ts';
+import type { Pack } from '../framework/pack/pack.ts';
 import { packs as builtInPacks } from './catalogue.ts';
 
 /** The built-in packs, followed by those that were loaded with `--pack`. */

@@ -1,13 +1,13 @@
 /**
  * The measurements of generated experiments obey simple laws. The expected values come from the
- * history alone, without any code of `framework/harness/measure/`.
+ * history alone, without any code of `framework/definitions/measure/`.
  */
 import * as fc from 'fast-check';
 import { test, expect } from 'vitest';
 import type { Run } from '../framework/harness/run/run-plan.ts';
 import { runExperiment } from './testing/run-experiment.ts';
-import { sum } from '../framework/harness/sum.ts';
-import { fleet } from '../framework/harness/define/fleet.ts';
+import { sum } from '../framework/common/sum.ts';
+import { fleet } from '../framework/definitions/define/fleet.ts';
 
 const TIME_MS = 2500;
 

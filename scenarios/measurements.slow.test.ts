@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest';
 import { passDetails } from '../framework/report/text/pass.ts';
 import { parseExperiment } from '../framework/harness/experiment/settings.ts';
-import type { Measurements } from '../framework/harness/measure/measurements.ts';
+import type { Measurements } from '../framework/definitions/measure/measurements.ts';
 import { registry, runExperiment } from './testing/run-experiment.ts';
-import { executeSpec } from '../framework/harness/live/execute-spec.ts';
-import { specOfPlan } from '../framework/harness/live/spec-of-plan.ts';
-import { parseRunSpec } from '../framework/harness/live/parse-run-spec.ts';
+import { executeSpec } from '../framework/loader/live/execute-spec.ts';
+import { specOfPlan } from '../framework/loader/live/spec-of-plan.ts';
+import { parseRunSpec } from '../framework/loader/live/parse-run-spec.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 
 async function measured(...args: Parameters<typeof runExperiment>): Promise<Measurements> {

@@ -1,8 +1,8 @@
-import { runnableScenarios } from '../framework/harness/pack/registry.ts';
-import { withoutAlias } from '../framework/harness/define/lab-alias.ts';
-import { bugsOf, mainScenarioOf, type Pack } from '../framework/harness/pack/pack.ts';
-import { isPath, type PacksOfFile } from '../framework/harness/load/node-load-target.ts';
-import type { CatalogueFor } from '../framework/harness/workers/node-worker.ts';
+import { runnableScenarios } from '../framework/pack/registry.ts';
+import { withoutAlias } from '../framework/definitions/define/lab-alias.ts';
+import { bugsOf, mainScenarioOf, type Pack } from '../framework/pack/pack.ts';
+import { isPath, type PacksOfFile } from '../framework/loader/load/node-load-target.ts';
+import type { CatalogueFor } from '../framework/loader/workers/node-worker.ts';
 import { courseLayers } from './lab-components.ts';
 import { loaders, userModules } from './node-user-modules.ts';
 

@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { packageFile } from '../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../framework/common/node-package-file.ts';
 
 /**
  * Returns the names of the systems that a user can implement, which are those with starter code.

@@ -1,6 +1,6 @@
 import { isGoCode } from '../framework/go/wasm/node-loader.ts';
-import type { CodeLoader, UserModules } from '../framework/harness/user-code/node-user-code.ts';
-import { vitestForBundle } from '../framework/harness/user-code/node-vitest-module.ts';
+import type { CodeLoader, UserModules } from '../framework/loader/user-code/node-user-code.ts';
+import { vitestForBundle } from '../framework/loader/user-code/node-vitest-module.ts';
 import { systemNames } from './node-system-names.ts';
 
 const goLoader: CodeLoader = {
@@ -30,7 +30,7 @@ export const userModules: UserModules = {
   // The export `packs` loads every system, so code that does not mention it gets the rest only.
   'faultlab/scenarios': ({ code }) =>
     /\bpacks\b/.test(code) ? import('./index.ts') : import('./api.ts'),
-  faultlab: () => import('../framework/harness/core.ts'),
+  faultlab: () => import('../framework/authoring/core.ts'),
   vitest: ({ folder }) => vitestForBundle(folder),
 };
 

@@ -8,7 +8,7 @@ import {
   operationInvariant,
   type ClientOperation,
   type ClientRequest,
-} from '../framework/harness/core.ts';
+} from '../framework/authoring/core.ts';
 import type { Env, FaultAction } from '../sim/index.ts';
 import { withInvariants } from '../tools/testing/labs.ts';
 import { runScenario } from '../tools/testing/run-scenario.ts';

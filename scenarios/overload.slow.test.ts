@@ -1,6 +1,6 @@
 /** A report names the device whose queue makes the calls to a user's server time out. */
 import { expect, test } from 'vitest';
-import { defineSystem, stringWorkload, type Scenario } from '../framework/harness/index.ts';
+import { defineSystem, stringWorkload, type Scenario } from '../framework/authoring/index.ts';
 import { passText } from '../framework/report/text/pass.ts';
 import { LaterReply, type Env } from '../sim/index.ts';
 import { runExperiment } from './testing/run-experiment.ts';

@@ -2,7 +2,7 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { loadUserInvariants } from '../framework/harness/user-code/node-user-invariants.ts';
+import { loadUserInvariants } from '../framework/loader/user-code/node-user-invariants.ts';
 import { kvInvariant, makeKvServer, type KvState, type MakeKvServer } from '../kvsrv/index.ts';
 import { coordinatorInvariant, makeCoordinator, workerInvariant } from '../mapreduce/index.ts';
 import type { CoordinatorState, MakeCoordinator } from '../mapreduce/index.ts';

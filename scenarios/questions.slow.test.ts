@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { packs } from './catalogue.ts';
-import { Registry } from '../framework/harness/pack/registry.ts';
-import type { RunResult } from '../framework/harness/judge/result.ts';
+import { Registry } from '../framework/pack/registry.ts';
+import type { RunResult } from '../framework/definitions/judge/result.ts';
 import { userModules } from './node-catalogue.ts';
-import { Target } from '../framework/harness/load/node-target.ts';
+import { Target } from '../framework/loader/load/node-target.ts';
 
 const text = readFileSync(new URL('../docs/questions.md', import.meta.url), 'utf8');
 const registry = new Registry(packs);

@@ -3,7 +3,7 @@
  * then has an outage of up to 2 s. Ten seconds later, it must work as well as without the outage.
  */
 import { expect, test } from 'vitest';
-import type { Scenario } from '../framework/harness/define/scenario.ts';
+import type { Scenario } from '../framework/definitions/define/scenario.ts';
 import { registry, runExperiment } from './testing/run-experiment.ts';
 
 type Options = Parameters<typeof runExperiment>[1];

@@ -1,15 +1,15 @@
 import type { TargetSpec } from '../framework/harness/job/job.ts';
 import { describe, expect, test } from 'vitest';
 import { packs } from './catalogue.ts';
-import type { JsonObject } from '../framework/harness/define/plan.ts';
-import { Registry } from '../framework/harness/pack/registry.ts';
-import type { RunResult } from '../framework/harness/judge/result.ts';
+import type { JsonObject } from '../framework/definitions/define/plan.ts';
+import { Registry } from '../framework/pack/registry.ts';
+import type { RunResult } from '../framework/definitions/judge/result.ts';
 import { userModules } from './node-catalogue.ts';
 import type { SweepSummary } from '../framework/harness/sweep/summary.ts';
 import { summarise } from '../framework/harness/sweep/tally.ts';
 import { activityText } from '../framework/report/text/run.ts';
-import { Target } from '../framework/harness/load/node-target.ts';
-import { packageFile } from '../framework/harness/files/node-package-file.ts';
+import { Target } from '../framework/loader/load/node-target.ts';
+import { packageFile } from '../framework/common/node-package-file.ts';
 
 const registry = new Registry(packs);
 

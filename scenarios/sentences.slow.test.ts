@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { packs } from './catalogue.ts';
-import { Registry } from '../framework/harness/pack/registry.ts';
+import { Registry } from '../framework/pack/registry.ts';
 
 const root = join(import.meta.dirname, '..');
 const registry = new Registry(packs);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { DEPOSITIONS, type Plan } from '../framework/harness/define/plan.ts';
+import { DEPOSITIONS, type Plan } from '../framework/definitions/define/plan.ts';
 import { makePlan } from '../framework/harness/run/make-plan.ts';
 import { throughTheLog } from '../kvsrv/index.ts';
 import { runScenario } from '../tools/testing/index.ts';

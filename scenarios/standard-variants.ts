@@ -2,20 +2,20 @@
  * Applies the generators of the systems' standard scenarios to the labs. A variant has the cluster,
  * the workload and the checks of one of a lab's chaos scenarios, and replaces its faults.
  */
-import { withDefaults } from '../framework/harness/define/params.ts';
-import type { Phases } from '../framework/harness/define/phases.ts';
-import type { ClientPlan, JsonObject } from '../framework/harness/define/plan.ts';
-import type { Scenario } from '../framework/harness/define/scenario.ts';
-import { deposeServers, drawDepositions } from '../framework/harness/system/deposed-server.ts';
-import { widenWindows } from '../framework/harness/system/short-windows.ts';
+import { withDefaults } from '../framework/definitions/define/params.ts';
+import type { Phases } from '../framework/definitions/define/phases.ts';
+import type { ClientPlan, JsonObject } from '../framework/definitions/define/plan.ts';
+import type { Scenario } from '../framework/definitions/define/scenario.ts';
+import { deposeServers, drawDepositions } from '../framework/authoring/system/deposed-server.ts';
+import { widenWindows } from '../framework/authoring/system/short-windows.ts';
 import {
   earlyDuplicates,
   type FaultTargets,
   serversOf,
-} from '../framework/harness/system/standard-faults.ts';
-import type { LoadParams } from '../framework/harness/workload/follow-faults.ts';
+} from '../framework/authoring/system/standard-faults.ts';
+import type { LoadParams } from '../framework/definitions/define/follow-faults.ts';
 import type { FaultAction } from '../sim/index.ts';
-import { withOnlyGets } from '../framework/harness/workload/versioned-kv.ts';
+import { withOnlyGets } from '../framework/authoring/workload/versioned-kv.ts';
 
 /** Describes a lab's cluster to the generators. */
 export interface LabCluster<P extends Phases> {

@@ -1,5 +1,5 @@
-import type { Tester } from '../framework/harness/define/tester.ts';
-import { hasCourseRules } from '../framework/harness/define/params.ts';
+import type { Tester } from '../framework/definitions/define/tester.ts';
+import { hasCourseRules } from '../framework/definitions/define/params.ts';
 import { RAFT_CHECKS } from '../raft/checking/check-names.ts';
 import type { NetworkSettings } from '../sim/index.ts';
 

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { defineScenario, type Scenario } from '../framework/harness/define/scenario.ts';
+import { defineScenario, type Scenario } from '../framework/definitions/define/scenario.ts';
 import { runScenario } from '../tools/testing/run-scenario.ts';
 
 const root = join(import.meta.dirname, '..');

@@ -4,10 +4,10 @@
  * the solutions.
  */
 import { expect, test } from 'vitest';
-import { Registry } from '../framework/harness/pack/registry.ts';
+import { Registry } from '../framework/pack/registry.ts';
 import { gradedTests } from '../tools/grade/grading.ts';
-import { loadUserCode, type UserCode } from '../framework/harness/user-code/node-user-code.ts';
-import { packageFile } from '../framework/harness/files/node-package-file.ts';
+import { loadUserCode, type UserCode } from '../framework/loader/user-code/node-user-code.ts';
+import { packageFile } from '../framework/common/node-package-file.ts';
 import { findDiscrepancies } from './testing/broken-code.ts';
 import { runScenario } from '../tools/testing/run-scenario.ts';
 import { packs } from './catalogue.ts';

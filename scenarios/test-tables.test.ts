@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { runnableScenarios } from '../framework/harness/pack/registry.ts';
-import { rowName } from '../framework/harness/pack/test-table.ts';
+import { runnableScenarios } from '../framework/pack/registry.ts';
+import { rowName } from '../framework/pack/test-table.ts';
 import { packs } from './catalogue.ts';
 
 const labs = packs.filter(({ lab }) => lab !== undefined);

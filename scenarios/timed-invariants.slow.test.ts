@@ -1,9 +1,9 @@
 /** Tests the shrinking and the regressions of a user's invariants, with and without a time. */
 import { expect, test } from 'vitest';
-import { operationInvariant } from '../framework/harness/core.ts';
-import { addInvariants } from '../framework/harness/define/add-invariants.ts';
-import type { Plan } from '../framework/harness/define/plan.ts';
-import type { Scenario } from '../framework/harness/define/scenario.ts';
+import { operationInvariant } from '../framework/authoring/core.ts';
+import { addInvariants } from '../framework/definitions/define/add-invariants.ts';
+import type { Plan } from '../framework/definitions/define/plan.ts';
+import type { Scenario } from '../framework/definitions/define/scenario.ts';
 import { searchNearby } from '../framework/harness/regression/nearby-plans.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';

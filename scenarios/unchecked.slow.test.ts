@@ -1,7 +1,7 @@
 /** Tests that a pass names the checks that a parameter has cost it, also for the reference. */
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import type { Scenario } from '../framework/harness/define/scenario.ts';
+import type { Scenario } from '../framework/definitions/define/scenario.ts';
 import { packs } from './catalogue.ts';
 import { registry, runExperiment } from './testing/run-experiment.ts';
 

@@ -1,6 +1,6 @@
 /** Tests that `withCluster` does not pass without what the test has asked for. */
 import { beforeAll, expect, test, vi } from 'vitest';
-import { operationInvariant } from '../framework/harness/core.ts';
+import { operationInvariant } from '../framework/authoring/core.ts';
 import { makeKvServer } from '../kvsrv/index.ts';
 import { makeRaft, raftInvariant, type MakeRaft } from '../raft/index.ts';
 import { asWholeTest } from '../tools/testing/whole-test.ts';

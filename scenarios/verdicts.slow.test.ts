@@ -1,6 +1,6 @@
 /** Tests that verdicts depend neither on the form of a value nor on the kind of a message. */
 import { expect, test } from 'vitest';
-import type { RunResult } from '../framework/harness/judge/result.ts';
+import type { RunResult } from '../framework/definitions/judge/result.ts';
 import {
   makeReplicatedKvServer as referenceServer,
   type MakeReplicatedKvServer,

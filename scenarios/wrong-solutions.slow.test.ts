@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { weighted } from '../tools/grade/grading.ts';
 import { DEFAULT_SEEDS } from '../tools/grade/limits.ts';
-import { storedCheckName } from '../framework/harness/judge/stored-check-names.ts';
+import { storedCheckName } from '../framework/definitions/define/stored-check-names.ts';
 import { partsOfRules } from './testing/rule-lists.ts';
 import { registry } from './testing/caught.ts';
 import { runGraded, testsOf } from './testing/graded-run.ts';

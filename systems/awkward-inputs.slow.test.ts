@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { Streams } from '../sim/index.ts';
 import { paxos } from './paxos/system.ts';
 import { runScenario } from '../tools/testing/index.ts';
-import { drawReplacements } from '../framework/harness/workload/awkward-inputs.ts';
-import { keysOf } from '../framework/harness/workload/keyed.ts';
+import { drawReplacements } from '../framework/authoring/workload/awkward-inputs.ts';
+import { keysOf } from '../framework/authoring/workload/keyed.ts';
 
 test('replacements are distinct and legal, and include inherited names and prefixes', () => {
   const random = new Streams('1').stream('inputs');

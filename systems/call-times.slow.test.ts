@@ -1,6 +1,6 @@
 /** Compares a lone client's call times in the replicated systems with their protocols' steps. */
 import { expect, test } from 'vitest';
-import type { JsonObject } from '../framework/harness/define/plan.ts';
+import type { JsonObject } from '../framework/definitions/define/plan.ts';
 import { runExperiment } from '../scenarios/testing/run-experiment.ts';
 
 /** The experiments add 1 ms to the 0.5 ms of each message. A heartbeat takes 50 or 100 ms. */

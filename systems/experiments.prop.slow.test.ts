@@ -1,10 +1,10 @@
 /** Within its declared tolerance, each system passes any experiment and still serves at its end. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Scenario } from '../framework/harness/define/scenario.ts';
-import { plannedTopology } from '../framework/harness/experiment/scenario-nodes.ts';
+import type { Scenario } from '../framework/definitions/define/scenario.ts';
+import { plannedTopology } from '../framework/harness/run/scenario-nodes.ts';
 import { parseExperiment, type Settings } from '../framework/harness/experiment/settings.ts';
-import type { Plan } from '../framework/harness/index.ts';
+import type { Plan } from '../framework/authoring/index.ts';
 import { makePlan } from '../framework/harness/run/make-plan.ts';
 import { registry, runExperiment } from '../scenarios/testing/run-experiment.ts';
 import { servedSince, systemNames } from './testing/experiments.ts';

@@ -1,6 +1,6 @@
 /** Tests that what a crash or an outage leaves behind neither does harm nor stays forever. */
 import { expect, test } from 'vitest';
-import type { Pack, Plan } from '../framework/harness/index.ts';
+import type { Pack, Plan } from '../framework/authoring/index.ts';
 import { makePlan } from '../framework/harness/run/make-plan.ts';
 import { runScenario } from '../tools/testing/index.ts';
 import { blockstack } from './blockstack/system.ts';

@@ -30,8 +30,8 @@ const parts = {
   'node-on-demand': 'scenarios/node-on-demand.ts',
   'play-worker': 'cli/serve/play-worker.ts',
   'grade-process': 'cli/commands/grade/class/grade-process.ts',
-  'node-worker': 'framework/harness/workers/node-worker.ts',
-  'node-alone': 'framework/harness/workers/node-alone.ts',
+  'node-worker': 'framework/loader/workers/node-worker.ts',
+  'node-alone': 'framework/loader/workers/node-alone.ts',
 };
 
 /**

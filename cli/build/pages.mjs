@@ -288,7 +288,7 @@ const entriesOf = ({ core, packs }) =>
  * @type {() => Promise<Layout>}
  */
 async function layOutWorkers() {
-  const { isPlayable } = await importBuilt('framework/harness/live/playground-spec.ts');
+  const { isPlayable } = await importBuilt('framework/loader/live/playground-spec.ts');
   /** @type {Pack[]} */
   const playable = (await importBuilt('scenarios/catalogue.ts')).packs.filter(isPlayable);
   const { CORE_SCRIPT: core, systemEntry } = await importBuilt(

@@ -1,14 +1,14 @@
 import pc from 'picocolors';
 import { listedPacks, packs, packsNamed } from '../../scenarios/loaded-packs.ts';
-import { bugsOf, courseCatchOf } from '../../framework/harness/pack/pack.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
-import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
+import { bugsOf, courseCatchOf } from '../../framework/pack/pack.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import type { KnownBug } from '../../framework/definitions/define/known-bug.ts';
+import { ExitCode } from '../../framework/definitions/judge/exit-code.ts';
 import { courseText } from '../../tools/grade/matrix/words.ts';
 import { wrap } from '../../framework/report/text/run.ts';
 import { quoted } from '../../framework/report/shell-word.ts';
 import type { PackOptions } from '../options/target-options.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 import { print, printJson } from '../terminal/output.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';
 

@@ -1,16 +1,16 @@
 import pc from 'picocolors';
 import { packs } from '../../scenarios/catalogue.ts';
-import type { Pack } from '../../framework/harness/pack/pack.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
 import { suiteOf } from '../../tools/grade/suite.ts';
-import { VERSION } from '../../framework/harness/define/version.ts';
-import { inOrder } from '../../framework/harness/workers/in-order.ts';
-import { availableCores } from '../../framework/harness/workers/node-cores.ts';
+import { VERSION } from '../../framework/common/version.ts';
+import { inOrder } from '../../framework/loader/workers/in-order.ts';
+import { availableCores } from '../../framework/loader/workers/node-cores.ts';
 import { OUTPUT, runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';
-import { ExitCode, worstExitCode } from '../../framework/harness/judge/exit-code.ts';
+import { ExitCode, worstExitCode } from '../../framework/definitions/judge/exit-code.ts';
 import { failureHead, seconds, verdictText, wrap } from '../../framework/report/text/run.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import { Digest, hashString } from '../../sim/index.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import type { TargetOptions } from '../options/target-options.ts';
 import { onInterrupt } from '../terminal/interrupt.ts';
 import { print } from '../terminal/output.ts';
@@ -19,7 +19,7 @@ import { textWidth } from '../../framework/report/text/node-width.ts';
 import { Runs } from '../runs.ts';
 import { sweep, sweepEach, wholeRange, type SweepJob } from '../running/sweep-runs.ts';
 import type { Reporter } from '../reporters/reporter.ts';
-import { sum } from '../../framework/harness/sum.ts';
+import { sum } from '../../framework/common/sum.ts';
 import { sweepBlock } from '../../framework/report/text/sweep.ts';
 
 export interface DemoOptions {

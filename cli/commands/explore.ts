@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import { everyWay, type RunAll, type Scope } from '../../framework/harness/explore/every-way.ts';
-import { isAsExpected } from '../../framework/harness/judge/result.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
+import { everyWay, type RunAll, type Scope } from '../../framework/harness/search/every-way.ts';
+import { isAsExpected } from '../../framework/definitions/judge/result.ts';
 import type { JobReport } from '../../framework/harness/job/job.ts';
-import { inOrder } from '../../framework/harness/workers/in-order.ts';
-import { exitCodeOf, ExitCode } from '../../framework/harness/judge/exit-code.ts';
+import { inOrder } from '../../framework/loader/workers/in-order.ts';
+import { exitCodeOf, ExitCode } from '../../framework/definitions/judge/exit-code.ts';
 import { runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';
 import {
   counted,
@@ -20,7 +20,7 @@ import { forEachSeed, parseCount, parseDuration } from '../options/seeds.ts';
 import { blaming } from '../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../options/subject.ts';
 import { Runs } from '../runs.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 import { print, printJson } from '../terminal/output.ts';
 import { ProgressLine } from '../terminal/progress.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';

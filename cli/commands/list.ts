@@ -1,7 +1,7 @@
 import pc from 'picocolors';
-import { fieldsText } from '../../framework/harness/value-text.ts';
-import { exampleOperations } from '../../framework/harness/define/script.ts';
-import { bugsOf } from '../../framework/harness/pack/pack.ts';
+import { fieldsText } from '../../framework/common/value-text.ts';
+import { exampleOperations } from '../../framework/definitions/define/script.ts';
+import { bugsOf } from '../../framework/pack/pack.ts';
 import { alignColumns } from '../../framework/report/text/table.ts';
 import {
   listedPacks,
@@ -11,13 +11,13 @@ import {
   scenarioPrefixes,
 } from '../../scenarios/loaded-packs.ts';
 import { matchesPattern } from '../options/scenario-names.ts';
-import { describeParams } from '../../framework/harness/define/params.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
+import { describeParams } from '../../framework/definitions/define/params.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import { ExitCode } from '../../framework/definitions/judge/exit-code.ts';
 import { wrap } from '../../framework/report/text/run.ts';
 import { clockProfiles, diskProfiles, hardwareProfiles, profiles } from '../../sim/index.ts';
-import { withoutAlias } from '../../framework/harness/define/lab-alias.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { withoutAlias } from '../../framework/definitions/define/lab-alias.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 import { print, printJson } from '../terminal/output.ts';
 import { pageWidth } from '../../framework/report/text/node-width.ts';
 

@@ -1,8 +1,8 @@
 import { labPacks } from '../../scenarios/labs.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import { seedCount } from '../../framework/harness/define/seed-range.ts';
-import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
-import { inOrder } from '../../framework/harness/workers/in-order.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import { seedCount } from '../../framework/definitions/define/seed-range.ts';
+import type { KnownBug } from '../../framework/definitions/define/known-bug.ts';
+import { inOrder } from '../../framework/loader/workers/in-order.ts';
 import { labsAndParts, ofLab, suiteOf, type SuiteTest } from '../../tools/grade/suite.ts';
 import {
   besideStricter,
@@ -11,7 +11,7 @@ import {
   type SuiteRow,
 } from '../../tools/grade/suite-rows.ts';
 import { SuiteTable } from '../../tools/grade/report/suite.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 import { onInterrupt } from '../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../options/jobs.ts';
 import { print, printJson } from '../terminal/output.ts';
@@ -21,7 +21,7 @@ import { seedRange, parseBail } from '../options/seeds.ts';
 import { TestRunner } from '../running/test-runner.ts';
 import type { TestResults } from '../../tools/grade/run-test.ts';
 import type { CodeOptions } from '../options/target-options.ts';
-import { unlessClosed } from '../../framework/harness/workers/node-workers.ts';
+import { unlessClosed } from '../../framework/loader/workers/node-workers.ts';
 import { parseLabs } from '../options/labs.ts';
 import { printsText, type ReporterOptions } from '../options/reporters.ts';
 import type { Reporter } from '../reporters/reporter.ts';

@@ -1,6 +1,6 @@
 import type { Command, Option } from 'commander';
-import { bugsOf } from '../../framework/harness/pack/pack.ts';
-import { schedules } from '../../framework/harness/define/world-choices.ts';
+import { bugsOf } from '../../framework/pack/pack.ts';
+import { schedules } from '../../framework/definitions/define/world-choices.ts';
 import { packs } from '../../scenarios/loaded-packs.ts';
 import { labsAndParts, suiteOf } from '../../tools/grade/suite.ts';
 import {

@@ -11,7 +11,7 @@ import {
   withSeedRange,
   withResultOptions,
 } from './shared.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 import { OutputOption } from '../options/output-options.ts';
 
 export function addRun(root: Command): void {

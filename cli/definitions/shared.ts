@@ -5,10 +5,10 @@ import {
   isSeedRange,
   parseSeedRange,
   rangeText,
-} from '../../framework/harness/define/seed-range.ts';
+} from '../../framework/definitions/define/seed-range.ts';
 import { GRADE_ONLY, gradescopeFile, parseReporters } from '../options/reporters.ts';
 import { collect } from '../options/target-options.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 
 export const SCENARIO =
   'a lab (mapreduce, kv, raft, kvraft, shardkv), a system, a scenario or an official test ' +

@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { copySources } from '../testing/clone.ts';
 import { run, SHORT_HANG } from '../testing/built-command.ts';
 

@@ -10,10 +10,10 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { bugsOf } from '../../framework/harness/pack/pack.ts';
+import { bugsOf } from '../../framework/pack/pack.ts';
 import { packs } from '../../scenarios/catalogue.ts';
-import { parseTrace } from '../../framework/harness/files/trace-file.ts';
-import { VERSION } from '../../framework/harness/define/version.ts';
+import { parseTrace } from '../../framework/definitions/files/trace-file.ts';
+import { VERSION } from '../../framework/common/version.ts';
 import { run, start, type Outcome, type StartOptions } from '../testing/built-command.ts';
 
 let folder = '';

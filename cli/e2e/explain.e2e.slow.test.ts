@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { EXAMPLES, run, SHRINKING, start } from '../testing/built-command.ts';
 
 const cwd = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab explain-')));

@@ -4,15 +4,15 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { VERSION } from '../../framework/harness/define/version.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { VERSION } from '../../framework/common/version.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { copySources } from '../testing/clone.ts';
 
 const guide = fs.readFileSync(packageFile('docs/extending.md'), 'utf8');
 const [sweep, comparison] = guide.match(/(?<=^npx faultlab ).*/gm)!;
 const parent = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'faultlab-extending-')));
 const root = join(parent, 'clone');
-const OPERATIONS = 'framework/harness/define/kv-operations.ts';
+const OPERATIONS = 'framework/definitions/define/kv-operations.ts';
 
 function edit(file: string, find: string, replacement: string): void {
   const parts = fs.readFileSync(join(root, file), 'utf8').split(find);

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { run } from '../testing/built-command.ts';
 import { withCluster } from '../../tools/testing/labs.ts';
 import { loadCode } from '../../tools/testing/node-loader.ts';

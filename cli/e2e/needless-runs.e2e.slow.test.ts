@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { sum } from '../../framework/harness/sum.ts';
+import { sum } from '../../framework/common/sum.ts';
 import { run, SHRINKING, type Outcome } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'faultlab-needless-'));

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { fixedLeader, hasGo, withFiles } from '../../framework/go/testing/node-solutions.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import {
   CONFIG_ID,
   scriptId,

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { run, type Outcome } from '../testing/built-command.ts';
-import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
+import { ExitCode } from '../../framework/definitions/judge/exit-code.ts';
 
 const FILES: Readonly<Record<string, string>> = {
   'wait.scenario.js': `

@@ -11,8 +11,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { EXAMPLES, run, SHRINKING, start, type Outcome } from '../testing/built-command.ts';
 
 let folder = '';

@@ -3,9 +3,9 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test, vi } from 'vitest';
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import { VERSION } from '../../framework/harness/define/version.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
+import { VERSION } from '../../framework/common/version.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { testRegressions } from '../../tools/testing/index.ts';
 import { run, type Outcome } from '../testing/built-command.ts';
 

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { MAIN, run, type Outcome } from '../testing/built-command.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-view-'));

@@ -3,11 +3,11 @@
  * The harness sees only parsed values, so its messages name the field but not where it came from.
  */
 import { statSync } from 'node:fs';
-import { kindOf, linePrefix, parseJson } from '../../framework/harness/files/json-file.ts';
-import { lineOfField } from '../../framework/harness/files/json-position.ts';
-import { readText } from '../../framework/harness/files/node-read-text.ts';
-import type { ErrorDetails } from '../../framework/harness/workers/node-protocol.ts';
-import { isUsage } from '../../framework/harness/judge/usage-error.ts';
+import { kindOf, linePrefix, parseJson } from '../../framework/definitions/files/json-file.ts';
+import { lineOfField } from '../../framework/definitions/files/json-position.ts';
+import { readText } from '../../framework/common/node-read-text.ts';
+import type { ErrorDetails } from '../../framework/loader/workers/node-protocol.ts';
+import { isUsage } from '../../framework/common/usage-error.ts';
 
 type ErrorHandler = (error: unknown) => never;
 

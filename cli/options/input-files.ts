@@ -9,10 +9,10 @@ import {
 } from 'node:fs';
 import { basename, join, posix } from 'node:path';
 import picomatch from 'picomatch';
-import { FileError } from '../../framework/harness/files/file-error.ts';
-import { hasUtf16Mark, unreadable } from '../../framework/harness/files/node-read-text.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
-import { checkReads } from '../../framework/harness/files/node-outputs.ts';
+import { FileError } from '../../framework/common/file-error.ts';
+import { hasUtf16Mark, unreadable } from '../../framework/common/node-read-text.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
+import { checkReads } from '../../framework/common/node-outputs.ts';
 
 /** An input file of a MapReduce job. */
 export interface InputFile {

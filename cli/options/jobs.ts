@@ -1,6 +1,6 @@
-import type { WorkerCount } from '../../framework/harness/workers/node-workers.ts';
-import { workersFor } from '../../framework/harness/workers/node-cores.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import type { WorkerCount } from '../../framework/loader/workers/node-workers.ts';
+import { workersFor } from '../../framework/loader/workers/node-cores.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 
 /** Maximum value of `--jobs`. A larger number is almost certainly a typo. */
 const MAX_JOBS = 256;

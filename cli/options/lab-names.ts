@@ -1,4 +1,4 @@
-import { withoutAlias } from '../../framework/harness/define/lab-alias.ts';
+import { withoutAlias } from '../../framework/definitions/define/lab-alias.ts';
 
 /** The names of labs 1 to 5. Unlike their numbers, the names are the same in every edition. */
 export const LAB_NAMES: readonly string[] = ['mapreduce', 'kv', 'raft', 'kvraft', 'shardkv'];

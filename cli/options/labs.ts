@@ -1,8 +1,8 @@
 /** Parses `--lab`, which can be repeated and takes lists such as `3A,3B`. */
-import type { Pack } from '../../framework/harness/pack/pack.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
 import { systemNamed } from '../../tools/grade/grading.ts';
 import { labsAndParts, suiteOf } from '../../tools/grade/suite.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 import { numberOfLab } from './lab-names.ts';
 
 /** Returns the distinct names in the values of `--lab`. */

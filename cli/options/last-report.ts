@@ -1,7 +1,7 @@
 /** Finds the run that the last report has shown. */
 import { existsSync, readlinkSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 import { quoted } from '../../framework/report/shell-word.ts';
 import { OUTPUT, SHRUNK } from '../../framework/report/store/node-output-folder.ts';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { FileError } from '../../framework/harness/files/file-error.ts';
-import { readSource } from '../../framework/harness/user-code/node-source-text.ts';
+import { FileError } from '../../framework/common/file-error.ts';
+import { readSource } from '../../framework/loader/user-code/node-source-text.ts';
 import { orFileError } from '../../framework/report/store/node-file-errors.ts';
 
 /** The fields of a project's package.json that `init` changes. */

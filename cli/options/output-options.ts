@@ -2,17 +2,17 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { extname } from 'node:path';
 import { Option, type Command } from 'commander';
-import { destinationOf } from '../../framework/harness/files/node-destination.ts';
+import { destinationOf } from '../../framework/common/node-destination.ts';
 import {
   checkReads,
   declareOutputs,
   existingOutputs,
   recordReads,
   type Output,
-} from '../../framework/harness/files/node-outputs.ts';
-import { checkWritable } from '../../framework/harness/files/node-write-file.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
-import { onInputs } from '../../framework/harness/user-code/node-inputs.ts';
+} from '../../framework/common/node-outputs.ts';
+import { checkWritable } from '../../framework/common/node-write-file.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
+import { onInputs } from '../../framework/loader/user-code/node-inputs.ts';
 import { parseReporters } from './reporters.ts';
 
 /** An option whose value is a file that the command writes. */

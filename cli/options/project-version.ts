@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { VERSION } from '../../framework/harness/define/version.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { VERSION } from '../../framework/common/version.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 
 /** The script that brings Faultlab into a project from `init`. */
 export const INSTALL_SCRIPT = 'install-faultlab.mjs';

@@ -2,14 +2,14 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Trace } from '../../sim/index.ts';
 import { pairUnambiguousReplies } from '../../framework/explain/trace/earlier-replies.ts';
-import { FileError } from '../../framework/harness/files/file-error.ts';
-import type { HistoryLine } from '../../framework/harness/define/history.ts';
-import { parseJson } from '../../framework/harness/files/json-file.ts';
-import { parsePlan } from '../../framework/harness/files/plan-file.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
-import { parseTrace } from '../../framework/harness/files/trace-file.ts';
+import { FileError } from '../../framework/common/file-error.ts';
+import type { HistoryLine } from '../../framework/definitions/define/history.ts';
+import { parseJson } from '../../framework/definitions/files/json-file.ts';
+import { parsePlan } from '../../framework/definitions/files/plan-file.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
+import { parseTrace } from '../../framework/definitions/files/trace-file.ts';
 import type { ComparedRun } from '../../framework/report/diff/compare-runs.ts';
-import { readText } from '../../framework/harness/files/node-read-text.ts';
+import { readText } from '../../framework/common/node-read-text.ts';
 
 /** Returns true if the folder holds a saved run with its trace. */
 export function isRecorded(folder: string): boolean {

@@ -1,5 +1,5 @@
 /** Parses `--reporter` and `--json`, which mean the same in every command. */
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 
 /** The reporters that print to stdout. Only one can be active. */
 const PRINTERS = ['default', 'dot', 'json', 'github'] as const;

@@ -1,5 +1,5 @@
-import { withoutAlias } from '../../framework/harness/define/lab-alias.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { withoutAlias } from '../../framework/definitions/define/lab-alias.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 
 /** Returns true if the name matches a pattern in which `*` stands for any characters. */
 export function matchesPattern(name: string, pattern: string): boolean {

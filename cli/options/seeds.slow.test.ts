@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
-import { seedsIn } from '../../framework/harness/define/seed-range.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
+import { seedsIn } from '../../framework/definitions/define/seed-range.ts';
 import { parseDuration, seedRange, type SeedOptions } from './seeds.ts';
 import { targetSpec } from './target-spec.ts';
 

@@ -5,11 +5,11 @@ import {
   SeedRangeError,
   seedsIn,
   type SeedRange,
-} from '../../framework/harness/define/seed-range.ts';
-import { ExitCode, worstExitCode } from '../../framework/harness/judge/exit-code.ts';
+} from '../../framework/definitions/define/seed-range.ts';
+import { ExitCode, worstExitCode } from '../../framework/definitions/judge/exit-code.ts';
 import { onInterrupt } from '../terminal/interrupt.ts';
 import { durationMs } from '../../framework/harness/experiment/amounts.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 
 /** The options that select the seeds of a sweep, as a range or as a time limit. */
 export interface SeedOptions {

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import { parseSentFailure } from '../../framework/harness/files/sent-failure-file.ts';
-import { shortHash } from '../../framework/harness/user-code/compile.ts';
+import { parseSentFailure } from '../../framework/definitions/files/sent-failure-file.ts';
+import { shortHash } from '../../framework/loader/user-code/compile.ts';
 import { OUTPUT } from '../../framework/report/store/node-output-folder.ts';
-import { planText } from '../../framework/harness/define/stored-values.ts';
-import { writeFile } from '../../framework/harness/files/node-write-file.ts';
+import { planText } from '../../framework/definitions/define/stored-values.ts';
+import { writeFile } from '../../framework/common/node-write-file.ts';
 
 /**
  * Writes a failure that was sent from the browser as a saved run, with its code in `code/`.

@@ -1,30 +1,30 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
-import type { Plan } from '../../framework/harness/define/plan.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
 import {
   parsePlanOrRegression,
   type ExpectedFailure,
-} from '../../framework/harness/files/regression-file.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
-import { worldChoices } from '../../framework/harness/define/world-choices.ts';
-import { kindOf, parseJson } from '../../framework/harness/files/json-file.ts';
+} from '../../framework/definitions/files/regression-file.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
+import { worldChoices } from '../../framework/definitions/define/world-choices.ts';
+import { kindOf, parseJson } from '../../framework/definitions/files/json-file.ts';
 import { OUTPUT, planHash, SHRUNK } from '../../framework/report/store/node-output-folder.ts';
 import type { RunOrigin } from '../../framework/report/store/node-run-origin.ts';
-import type { FailureIdentity } from '../../framework/harness/judge/failure-key.ts';
+import type { FailureIdentity } from '../../framework/definitions/judge/failure-key.ts';
 import type { Job } from '../../framework/harness/job/job.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 import type { EachSeedOptions } from './seeds.ts';
 import { unpackSentFailure } from './sent-failure.ts';
 import type { TargetOptions } from './target-options.ts';
-import { readText } from '../../framework/harness/files/node-read-text.ts';
-import type { CodeRuntime } from '../../framework/harness/define/code-runtime.ts';
+import { readText } from '../../framework/common/node-read-text.ts';
+import type { CodeRuntime } from '../../framework/definitions/define/code-runtime.ts';
 import {
   codeOfPlan,
   fromHere,
   rejectPlanOfCopy,
   savedPath,
   withFaultsPath,
-} from '../../framework/harness/regression/node-code-paths.ts';
+} from '../../framework/loader/load/node-code-paths.ts';
 import { optionName } from '../../framework/harness/experiment/fault-options.ts';
 import { settingNames } from '../../framework/harness/experiment/settings.ts';
 

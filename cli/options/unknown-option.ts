@@ -1,8 +1,8 @@
 /** Answers an unknown option of a run with the options and parameters that exist. */
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
-import { intendedName } from '../../framework/harness/define/misspelled.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { intendedName } from '../../framework/definitions/define/misspelled.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import {
   faultOptions,
   faultSettings,

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { TargetInfo } from '../../framework/harness/job/job.ts';
-import { projectSolution } from '../../framework/harness/user-code/node-project.ts';
-import { exportsBelow } from '../../framework/harness/user-code/node-source-folder.ts';
+import { projectSolution } from '../../framework/loader/user-code/node-project.ts';
+import { exportsBelow } from '../../framework/loader/user-code/node-source-folder.ts';
 import { quoted } from '../../framework/report/shell-word.ts';
 import type { TargetOptions } from './target-options.ts';
 

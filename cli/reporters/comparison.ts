@@ -1,4 +1,4 @@
-import type { ComparisonRow } from '../../framework/harness/files/sweep-file.ts';
+import type { ComparisonRow } from '../../framework/definitions/files/sweep-file.ts';
 import type { EndedSweep } from '../../framework/harness/sweep/summary.ts';
 import { comparisonsOf } from '../../framework/report/compare/comparison.ts';
 import { comparisonText } from '../../framework/report/compare/text.ts';

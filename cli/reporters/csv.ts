@@ -1,9 +1,9 @@
-import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { SweepHeader } from '../../framework/definitions/files/sweep-file.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { quantitiesOf } from '../../framework/harness/sweep/quantities.ts';
 import { asName, csvText, markedIfUnicode } from '../../framework/report/export/csv.ts';
 import { storedReproLines } from '../../framework/report/repro.ts';
-import { writeFile } from '../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../framework/common/node-write-file.ts';
 import type { Reporter } from './reporter.ts';
 import { numberCell, NumberColumns } from '../../framework/report/export/number-columns.ts';
 import type { OtherRun } from '../../framework/harness/sweep/other-tests.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
-import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
+import type { SweepHeader } from '../../framework/definitions/files/sweep-file.ts';
 import { defaultReporter } from './default.ts';
 import { ProgressLine } from '../terminal/progress.ts';
 

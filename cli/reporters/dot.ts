@@ -1,6 +1,6 @@
 import pc from 'picocolors';
-import { isAsExpected } from '../../framework/harness/judge/result.ts';
-import type { Verdict } from '../../framework/harness/judge/verdict.ts';
+import { isAsExpected } from '../../framework/definitions/judge/result.ts';
+import type { Verdict } from '../../framework/definitions/define/verdict.ts';
 import { caseCounts } from '../../framework/report/export/test-case.ts';
 import { clean, visible } from '../../framework/report/fold.ts';
 import { inItsColour } from '../../framework/report/text/run.ts';

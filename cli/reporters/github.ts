@@ -8,7 +8,7 @@ import {
   markdown,
 } from '../../framework/report/export/github.ts';
 import { orFileError } from '../../framework/report/store/node-file-errors.ts';
-import { shortenMiddle } from '../../framework/harness/shorten.ts';
+import { shortenMiddle } from '../../framework/common/shorten.ts';
 import { print } from '../terminal/output.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';
 import type { Reporter } from './reporter.ts';

@@ -1,7 +1,7 @@
 import { REPORT_WIDTH as width } from '../../tools/grade/class/student-report.ts';
 import { gradescopeResults, unscoredResults } from '../../tools/grade/report/node-gradescope.ts';
 import { studentReporter } from './grade/student.ts';
-import { writeFile } from '../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../framework/common/node-write-file.ts';
 import type { Reporter } from './reporter.ts';
 
 /** Writes the grade of one solution as Gradescope's results. */

@@ -4,7 +4,7 @@ import {
   type SweepOnPage,
 } from '../../framework/report/compare/sweeps-page.ts';
 import { testsPage } from '../../framework/report/page/tests-page.ts';
-import { writeFile } from '../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../framework/common/node-write-file.ts';
 import type { Reporter } from './reporter.ts';
 
 /** Number of slowest runs to show. */

@@ -6,7 +6,7 @@ import {
   otherTestCases,
 } from '../../framework/report/export/junit.ts';
 import type { TestCase } from '../../framework/report/export/test-case.ts';
-import { writeFile } from '../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../framework/common/node-write-file.ts';
 import type { Reporter } from './reporter.ts';
 import { namedSummary } from '../../framework/report/compare/comparison.ts';
 import type { OtherRun } from '../../framework/harness/sweep/other-tests.ts';

@@ -1,8 +1,8 @@
 import type { SavedGrade } from '../../tools/grade/class/kept.ts';
 import type { Grade } from '../../tools/grade/grade-rows.ts';
 import type { GradeListener } from '../../tools/grade/solution/job.ts';
-import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { SweepHeader } from '../../framework/definitions/files/sweep-file.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import type { EndedSweep } from '../../framework/harness/sweep/summary.ts';
 import type { TestCase } from '../../framework/report/export/test-case.ts';
 import type { OtherRun } from '../../framework/harness/sweep/other-tests.ts';

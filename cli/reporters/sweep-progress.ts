@@ -1,6 +1,6 @@
-import { parseSeedRange, seedCount } from '../../framework/harness/define/seed-range.ts';
-import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
-import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
+import { parseSeedRange, seedCount } from '../../framework/definitions/define/seed-range.ts';
+import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
+import type { SweepHeader } from '../../framework/definitions/files/sweep-file.ts';
 import type { SweepSummary, EndedSweep } from '../../framework/harness/sweep/summary.ts';
 import {
   notWritten,
@@ -10,7 +10,7 @@ import {
 import { SweepTally } from '../../framework/harness/sweep/tally.ts';
 import type { Reporter } from './reporter.ts';
 import { unwrittenPart } from '../../tools/grade/outcome.ts';
-import { OWN_SEEDS } from '../../framework/harness/files/other-tests.ts';
+import { OWN_SEEDS } from '../../framework/definitions/files/other-tests.ts';
 
 /** Summarizes a running or saved sweep, and forwards its results to a reporter. */
 export class SweepProgress {

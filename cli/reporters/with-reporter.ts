@@ -1,6 +1,6 @@
 /** Implements `--reporter` for all commands. */
-import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { ExitCode } from '../../framework/definitions/judge/exit-code.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 import type { EndedSweep } from '../../framework/harness/sweep/summary.ts';
 import { commandFailure, type TestCase } from '../../framework/report/export/test-case.ts';
 import { describeThrown } from '../../sim/index.ts';

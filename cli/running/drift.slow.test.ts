@@ -1,10 +1,13 @@
 import { expect, test } from 'vitest';
-import type { CodeRuntime } from '../../framework/harness/define/code-runtime.ts';
-import { VERSION } from '../../framework/harness/define/version.ts';
-import { runningBuild } from '../../framework/harness/files/node-clone.ts';
-import { parseSweepHeader, type SweepHeader } from '../../framework/harness/files/sweep-file.ts';
+import type { CodeRuntime } from '../../framework/definitions/define/code-runtime.ts';
+import { VERSION } from '../../framework/common/version.ts';
+import { runningBuild } from '../../framework/common/node-clone.ts';
+import {
+  parseSweepHeader,
+  type SweepHeader,
+} from '../../framework/definitions/files/sweep-file.ts';
 import type { JobReport } from '../../framework/harness/job/job.ts';
-import { differencesOfParts } from '../../framework/harness/sweep/same-sweep.ts';
+import { differencesOfParts } from './same-sweep.ts';
 import { changeText, driftOf } from './drift.ts';
 
 const OLD: CodeRuntime = { version: 'go1.22.1', variables: { VERBOSE: '1' } };

@@ -1,13 +1,13 @@
 /** Finds the runs that `sweep --only-failed` repeats. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { parseSeedRange } from '../../framework/harness/define/seed-range.ts';
-import { VERSION } from '../../framework/harness/define/version.ts';
-import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
-import { ExitCode, exitCodeOfVerdict } from '../../framework/harness/judge/exit-code.ts';
-import { isAsExpected } from '../../framework/harness/judge/result.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
-import { isPath } from '../../framework/harness/load/node-load-target.ts';
+import { parseSeedRange } from '../../framework/definitions/define/seed-range.ts';
+import { VERSION } from '../../framework/common/version.ts';
+import type { SweepHeader } from '../../framework/definitions/files/sweep-file.ts';
+import { ExitCode, exitCodeOfVerdict } from '../../framework/definitions/judge/exit-code.ts';
+import { isAsExpected } from '../../framework/definitions/judge/result.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
+import { isPath } from '../../framework/loader/load/node-load-target.ts';
 import {
   isSweepFile,
   StoredSweep,

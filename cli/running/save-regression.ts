@@ -1,16 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Plan } from '../../framework/harness/define/plan.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
 import {
   regressionFolder,
   writeRegression,
 } from '../../framework/report/store/node-regression-file.ts';
 import type { JobReport } from '../../framework/harness/job/job.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
-import {
-  checkWritable,
-  checkWritableFolder,
-} from '../../framework/harness/files/node-write-file.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
+import { checkWritable, checkWritableFolder } from '../../framework/common/node-write-file.ts';
 
 /**
  * Checks the value of `--save` before the search for a failure, whose seed may be part of the name.

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import { FileError } from '../../framework/harness/files/file-error.ts';
-import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
+import { FileError } from '../../framework/common/file-error.ts';
+import type { SweepHeader } from '../../framework/definitions/files/sweep-file.ts';
 import { StoredSweep } from '../../framework/report/store/node-sweep-file.ts';
-import { differences } from '../../framework/harness/sweep/same-sweep.ts';
-import { isAsExpected } from '../../framework/harness/judge/result.ts';
+import { differences } from './same-sweep.ts';
+import { isAsExpected } from '../../framework/definitions/judge/result.ts';
 import type { Runs } from '../runs.ts';
 import { isChanged } from './drift.ts';
 

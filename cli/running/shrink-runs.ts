@@ -1,4 +1,4 @@
-import type { Plan } from '../../framework/harness/define/plan.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
 import type { JobReport } from '../../framework/harness/job/job.ts';
 import type { Shrunk } from '../../framework/harness/shrink/shrink-plan.ts';
 import { shrinkRun, type Runs } from '../../framework/harness/shrink/shrink-run.ts';

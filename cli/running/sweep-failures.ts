@@ -1,5 +1,5 @@
 /** Saves and explains the failures of a sweep that has ended. */
-import { identityOf, type RunResult } from '../../framework/harness/judge/result.ts';
+import { identityOf, type RunResult } from '../../framework/definitions/judge/result.ts';
 import {
   type EndedSweep,
   drifted,
@@ -8,11 +8,11 @@ import {
   type FailureGroup,
   type SweepSummary,
 } from '../../framework/harness/sweep/summary.ts';
-import { showsView } from '../../framework/harness/record/layer-call.ts';
+import { showsView } from '../../framework/definitions/recording/layer-call.ts';
 import { Trace } from '../../sim/index.ts';
-import { sum } from '../../framework/harness/sum.ts';
+import { sum } from '../../framework/common/sum.ts';
 import { pointTo, runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';
-import { unlessClosed } from '../../framework/harness/workers/node-workers.ts';
+import { unlessClosed } from '../../framework/loader/workers/node-workers.ts';
 import { failureBlock } from '../../framework/report/text/run.ts';
 import { tracedRun } from '../../framework/report/store/node-explained-failure.ts';
 import { printExplainedOutcome } from '../terminal/print-outcome.ts';

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
-import { commandSources } from '../../framework/harness/files/node-clone.ts';
+import { commandSources } from '../../framework/common/node-clone.ts';
 import {
   rangeText,
   type SeedRange,
   type SeedShare,
-} from '../../framework/harness/define/seed-range.ts';
-import { SWEEP_FORMAT, type SweepHeader } from '../../framework/harness/files/sweep-file.ts';
-import { VERSION } from '../../framework/harness/define/version.ts';
+} from '../../framework/definitions/define/seed-range.ts';
+import { SWEEP_FORMAT, type SweepHeader } from '../../framework/definitions/files/sweep-file.ts';
+import { VERSION } from '../../framework/common/version.ts';
 import { optionWords } from '../../framework/report/repro.ts';
 import type { HuntPlan } from './hunt.ts';
 import type { Runs } from '../runs.ts';

@@ -8,7 +8,7 @@ import {
   type TestResults,
   type TestSpec,
 } from '../../tools/grade/run-test.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import type { TargetOptions } from '../options/target-options.ts';
 import { Runs } from '../runs.ts';
 import { sweep, wholeRange } from './sweep-runs.ts';

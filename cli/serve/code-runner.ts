@@ -1,6 +1,6 @@
 /** Runs a user's code for a page, in a worker thread that is replaced after each edit. */
-import { limitPrinting } from '../../framework/harness/workers/node-thread.ts';
-import { WorkersClosed, type Workers } from '../../framework/harness/workers/node-workers.ts';
+import { limitPrinting } from '../../framework/loader/workers/node-thread.ts';
+import { WorkersClosed, type Workers } from '../../framework/loader/workers/node-workers.ts';
 import type { LocalRequest, WorkerReply } from '../../framework/report/live/protocol.ts';
 import { describeThrown } from '../../sim/index.ts';
 import { newWorkers } from '../runs.ts';

@@ -1,5 +1,5 @@
 /** Lets a page change a finished run of a user's code. */
-import { namesFiles, type Plan } from '../../framework/harness/define/plan.ts';
+import { namesFiles, type Plan } from '../../framework/definitions/define/plan.ts';
 import type { PlayedCode } from './played-code.ts';
 import type { CodePage } from './serve-code.ts';
 

@@ -4,22 +4,22 @@
  */
 import { limitGoOutput } from '../../framework/go/wasm/flood-watch.ts';
 import { isGoCode } from '../../framework/go/wasm/node-loader.ts';
-import { bugsOf, type Pack } from '../../framework/harness/pack/pack.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import type { LoadedCode } from '../../framework/harness/live/execute-spec.ts';
-import { playedTarget } from '../../framework/harness/live/played-target.ts';
-import { findStubs } from '../../framework/harness/user-code/node-stubs.ts';
+import { bugsOf, type Pack } from '../../framework/pack/pack.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import type { LoadedCode } from '../../framework/loader/live/execute-spec.ts';
+import { playedTarget } from '../../framework/loader/live/played-target.ts';
+import { findStubs } from '../../framework/loader/user-code/node-stubs.ts';
 import {
   partialPlaygroundSpec,
   playgroundSpec,
-} from '../../framework/harness/live/playground-spec.ts';
-import { RunSpecError, type RunSpec } from '../../framework/harness/pack/run-spec.ts';
-import { codeFromHere } from '../../framework/harness/regression/node-code-paths.ts';
-import { Target } from '../../framework/harness/load/node-target.ts';
-import type { JobWatch } from '../../framework/harness/load/target.ts';
-import { userFile } from '../../framework/harness/user-code/node-user-code.ts';
-import { loadUserPack } from '../../framework/harness/user-code/node-user-packs.ts';
-import type { WatchdogWriter } from '../../framework/harness/workers/node-watchdog.ts';
+} from '../../framework/loader/live/playground-spec.ts';
+import { RunSpecError, type RunSpec } from '../../framework/pack/run-spec.ts';
+import { codeFromHere } from '../../framework/loader/load/node-code-paths.ts';
+import { Target } from '../../framework/loader/load/node-target.ts';
+import type { JobWatch } from '../../framework/loader/load/target.ts';
+import { userFile } from '../../framework/loader/user-code/node-user-code.ts';
+import { loadUserPack } from '../../framework/loader/user-code/node-user-packs.ts';
+import type { WatchdogWriter } from '../../framework/loader/workers/node-watchdog.ts';
 import { handleRequest } from '../../framework/report/live/handle-request.ts';
 import type { LocalRequest, WorkerReply } from '../../framework/report/live/protocol.ts';
 import { systemEntry, type SystemEntry } from '../../framework/report/page/playground-config.ts';
@@ -28,7 +28,7 @@ import { withBundler } from './bundler-process.ts';
 import { withSettings, offeredPacks, playablePart, type PlayedCode } from './played-code.ts';
 import { withRunLimit } from './run-limit.ts';
 import { solutionExports } from '../../tools/grade/grading.ts';
-import { inspectCode } from '../../framework/harness/load/node-inspect.ts';
+import { inspectCode } from '../../framework/loader/load/node-inspect.ts';
 
 export { catalogueFor } from '../../scenarios/node-on-demand.ts';
 

@@ -1,14 +1,14 @@
 /** Decides which systems and scenarios the playground offers for a user's code. */
-import type { Pack } from '../../framework/harness/pack/pack.ts';
-import { nearest } from '../../framework/harness/pack/registry.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
+import { nearest } from '../../framework/pack/registry.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { labsOf } from '../../tools/grade/grading.ts';
-import { isPlayable, packForExports } from '../../framework/harness/live/playground-spec.ts';
+import { isPlayable, packForExports } from '../../framework/loader/live/playground-spec.ts';
 import type { TargetSpec } from '../../framework/harness/job/job.ts';
 import { packs, scenarioPrefixes } from '../../scenarios/loaded-packs.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
-import { parseSettings } from '../../framework/harness/define/params.ts';
-import type { RunSpec } from '../../framework/harness/pack/run-spec.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
+import { parseSettings } from '../../framework/definitions/define/params.ts';
+import type { RunSpec } from '../../framework/pack/run-spec.ts';
 
 /** The user's files that a page runs. */
 export interface PlayedCode extends Pick<

@@ -1,5 +1,5 @@
-import { UserCodeError } from '../../framework/harness/judge/user-code-error.ts';
-import { HANG_MS } from '../../framework/harness/workers/node-limits.ts';
+import { UserCodeError } from '../../framework/common/user-code-error.ts';
+import { HANG_MS } from '../../framework/loader/workers/node-limits.ts';
 import { formatUs, type Monitor } from '../../sim/index.ts';
 
 /** The CPU time limit of one run, in ms. The main thread has validated the variable. */

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
+import { ExitCode } from '../../framework/definitions/judge/exit-code.ts';
 import { openInBrowser } from './open-in-browser.ts';
 import { print } from '../terminal/output.ts';
 import { setIdle } from '../terminal/progress.ts';

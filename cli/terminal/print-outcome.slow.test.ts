@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { JobReport } from '../../framework/harness/job/job.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import type { Runs } from '../runs.ts';
 import { printExplainedOutcome } from './print-outcome.ts';
 

@@ -1,5 +1,5 @@
 /** A job in CI may be killed before a report ends, so its log gets the failure's command early. */
-import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
+import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
 
 /** A report that takes longer than this names the command to repeat its run in advance, in ms. */
 const REMINDER_MS = 5000;

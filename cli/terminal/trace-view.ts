@@ -12,7 +12,7 @@ import { causesOn, whyLines } from '../../framework/report/text/why.ts';
 import { matches, withUnitHint, type TraceFilter } from '../../framework/report/trace/filter.ts';
 import { lastEventAt } from '../../framework/report/step/run-events.ts';
 import { durationUs } from '../../framework/harness/experiment/amounts.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 
 /** The command-line options that select what to show of a trace. */
 export interface ViewOptions {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { copyPath } from '../../framework/harness/files/node-copy.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { copyPath } from '../../framework/common/node-copy.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { folders } from '../folders.mjs';
 
 const SETTINGS = [

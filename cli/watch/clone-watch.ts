@@ -6,9 +6,9 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cloneBuild, type CloneBuild } from '../../framework/harness/files/node-clone.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
-import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
+import { cloneBuild, type CloneBuild } from '../../framework/common/node-clone.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
+import { ExitCode } from '../../framework/definitions/judge/exit-code.ts';
 import { FileWatch } from './file-watch.ts';
 
 /** The time between two scans of the command's sources, in ms. There are about 2,000 of them. */

@@ -3,8 +3,8 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { reportInputs } from '../../framework/harness/user-code/node-inputs.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { reportInputs } from '../../framework/loader/user-code/node-inputs.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 import { FileWatch } from './file-watch.ts';
 import { watchRounds, type WatchScreen } from './watch-rounds.ts';
 

@@ -8,7 +8,7 @@
 import { readdirSync, statSync, type Dirent, type Stats } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { onInputs } from '../../framework/harness/user-code/node-inputs.ts';
+import { onInputs } from '../../framework/loader/user-code/node-inputs.ts';
 
 /** The minimum time between two scans, in ms. */
 const POLL_MS = 100;

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { defineScenario } from '../harness/index.ts';
+import { defineScenario } from '../authoring/index.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 import { nodeProgram } from './index.ts';
 

@@ -1,7 +1,7 @@
 /** Tests the ends of TCP connections under faults that real Node.js on loopback cannot show. */
 import { expect, test } from 'vitest';
 import type { FaultAction } from '../../sim/index.ts';
-import { mayAffect, type AutoFaults } from '../harness/define/auto-faults.ts';
+import { mayAffect, type AutoFaults } from '../definitions/define/auto-faults.ts';
 import { simulatorOf, writeSources } from './testing/run-sources.ts';
 
 const simulate = simulatorOf(

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defineScenario, type Scenario } from '../harness/index.ts';
+import { defineScenario, type Scenario } from '../authoring/index.ts';
 import { testProperty } from '../../tools/testing/index.ts';
 import { nodeProgram } from './index.ts';
 import { writeSources } from './testing/run-sources.ts';

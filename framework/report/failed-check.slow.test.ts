@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { definePack } from '../harness/pack/define-pack.ts';
-import { defineScenario } from '../harness/define/scenario.ts';
-import { titleOfCheck } from '../harness/judge/check-titles.ts';
-import { PREMISE } from '../harness/judge/stored-check-names.ts';
+import { definePack } from '../pack/define-pack.ts';
+import { defineScenario } from '../definitions/define/scenario.ts';
+import { titleOfCheck } from '../definitions/define/check-titles.ts';
+import { PREMISE } from '../definitions/define/stored-check-names.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { junitCase } from './export/junit.ts';
 import { failureLine, failureTitle } from './failed-check.ts';

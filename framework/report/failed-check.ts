@@ -3,8 +3,8 @@
  * name alone would read as if the run had succeeded. Reports therefore print the reason first, and
  * then label the check as failed.
  */
-import type { RunResult } from '../harness/judge/result.ts';
-import { INTERNAL_ERROR } from '../harness/judge/check-class.ts';
+import type { RunResult } from '../definitions/judge/result.ts';
+import { INTERNAL_ERROR } from '../definitions/define/check-class.ts';
 
 /** The fields of a result that describe its failure. */
 export type FailedCheck = Pick<RunResult, 'verdict' | 'check' | 'checkTitle' | 'rule' | 'reason'>;

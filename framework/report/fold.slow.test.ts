@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { byName } from '../harness/lists.ts';
+import { byName } from '../common/lists.ts';
 import { clean, fold, padded, widthOf } from './fold.ts';
 
 test.each<[string, number, number, string[]]>([

@@ -1,6 +1,6 @@
 /** Says what the run of an old plan shows, for the commands, the library and the pages alike. */
-import type { OldPlan, Plan } from '../harness/define/plan.ts';
-import type { RunResult } from '../harness/judge/result.ts';
+import type { OldPlan, Plan } from '../definitions/define/plan.ts';
+import type { RunResult } from '../definitions/judge/result.ts';
 import { optionWords, type Choices } from './repro.ts';
 import { quoted } from './shell-word.ts';
 

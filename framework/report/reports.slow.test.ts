@@ -1,7 +1,7 @@
 /** Tests that JUnit, GitHub and HTML reports stay well-formed, whatever text a run contains. */
 import { describe, expect, test } from 'vitest';
-import type { RunResult } from '../harness/judge/result.ts';
-import type { SweepHeader } from '../harness/files/sweep-file.ts';
+import type { RunResult } from '../definitions/judge/result.ts';
+import type { SweepHeader } from '../definitions/files/sweep-file.ts';
 import { Distribution } from '../harness/sweep/distribution.ts';
 import { annotations, limitAnnotations, markdown } from './export/github.ts';
 import { junitCase, junitFile, junitSuite } from './export/junit.ts';

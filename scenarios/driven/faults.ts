@@ -1,13 +1,13 @@
 /** Starts and ends the faults that a test asks for. `ClusterControls` documents the methods. */
-import { isCrash } from '../../framework/harness/define/assumptions.ts';
-import type { InjectedFault } from '../../framework/harness/define/tester.ts';
+import { isCrash } from '../../framework/definitions/define/assumptions.ts';
+import type { InjectedFault } from '../../framework/definitions/define/tester.ts';
 import {
   resolveTargets,
   unknownTargetProblem,
 } from '../../framework/harness/experiment/targets.ts';
 import { groupsOf, otherSide, type Topology } from '../../framework/harness/experiment/topology.ts';
-import { faultAction } from '../../framework/harness/files/fault-file.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { faultAction } from '../../framework/definitions/files/fault-file.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 import { isConcrete, nodesOf, targetsOf } from '../../sim/faults/target.ts';
 import { PlanError, type FaultAction, type NodeTarget } from '../../sim/index.ts';
 import { isClient } from '../clusters.ts';

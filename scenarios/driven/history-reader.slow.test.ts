@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { HistoryLine } from '../../framework/harness/define/history.ts';
+import type { HistoryLine } from '../../framework/definitions/define/history.ts';
 import type { ScenarioTester } from '../../framework/harness/run/scenario-tester.ts';
 import { toOperation } from '../../porcupine-ts/history/recorded.ts';
 import { hashString, Streams } from '../../sim/index.ts';

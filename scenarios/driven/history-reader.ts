@@ -1,8 +1,8 @@
 /** Reads the growing history of a test. Each read processes only what has changed. */
 import type { Operation } from '../../porcupine-ts/index.ts';
 import { toOperation } from '../../porcupine-ts/history/recorded.ts';
-import type { HistoryLine } from '../../framework/harness/define/history.ts';
-import type { Check } from '../../framework/harness/judge/check.ts';
+import type { HistoryLine } from '../../framework/definitions/define/history.ts';
+import type { Check } from '../../framework/definitions/define/check.ts';
 import type { ScenarioTester } from '../../framework/harness/run/scenario-tester.ts';
 import { pack } from '../../sim/index.ts';
 import { FNV_PRIME, FNV_START } from '../../sim/kernel/digest.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { operationInvariant } from '../../framework/harness/core.ts';
+import { operationInvariant } from '../../framework/authoring/core.ts';
 import type { MakeLock } from '../../kvsrv/index.ts';
 import { ClusterFailed, withCluster, type KvService } from '../../tools/testing/labs.ts';
 import { lockIsExclusive } from '../lab2-kv/checks.ts';

@@ -1,9 +1,9 @@
 /** The locks that a test's clients take. The run's history has only their gets and puts. */
 import { z } from 'zod';
-import type { HistoryLine } from '../../framework/harness/define/history.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
-import { tracedCall } from '../../framework/harness/record/layer-call.ts';
-import type { ScriptedNode } from '../../framework/harness/workload/scripted-node.ts';
+import type { HistoryLine } from '../../framework/definitions/define/history.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
+import { tracedCall } from '../../framework/definitions/recording/layer-call.ts';
+import type { ScriptedNode } from '../../framework/authoring/workload/scripted-node.ts';
 import type { KvClerk, Lock, MakeLock } from '../../kvsrv/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { lockIsExclusive } from '../lab2-kv/checks.ts';

@@ -2,8 +2,8 @@
  * Runs the faults that follow the progress of a test. Without faults, a hundred calls take less
  * time than one election, so a fault at a fixed time would usually miss them all.
  */
-import type { InjectedFault } from '../../framework/harness/define/tester.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import type { InjectedFault } from '../../framework/definitions/define/tester.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 import { TestFaults } from './faults.ts';
 import type { Session } from './session.ts';
 

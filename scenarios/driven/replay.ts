@@ -1,6 +1,6 @@
-import { groupBy } from '../../framework/harness/group-by.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
-import { shortenedText } from '../../framework/harness/value-text.ts';
+import { groupBy } from '../../framework/common/group-by.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
+import { shortenedText } from '../../framework/common/value-text.ts';
 import { describeCall, type Call, type Callback, type Driver, type Session } from './session.ts';
 
 /** Everything that a test has passed to its cluster. */

@@ -1,24 +1,24 @@
 /** Defines the scenario `LAB/calls`, in which a test or its recording drives a lab's cluster. */
 import { z } from 'zod';
 import { profileByName } from '../../sim/index.ts';
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import type { BrokenAssumption } from '../../framework/harness/define/assumptions.ts';
-import type { ParamsSchema } from '../../framework/harness/define/params.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
+import type { BrokenAssumption } from '../../framework/definitions/define/assumptions.ts';
+import type { ParamsSchema } from '../../framework/definitions/define/params.ts';
 import {
   defineScenario,
   type Layers,
   type Scenario,
-} from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import type { ClusterDeclaration } from '../../framework/harness/define/cluster.ts';
+} from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import type { ClusterDeclaration } from '../../framework/definitions/define/cluster.ts';
 import { BODY_CHECKS } from '../../framework/harness/job/shown-code.ts';
-import type { Check } from '../../framework/harness/judge/check.ts';
+import type { Check } from '../../framework/definitions/define/check.ts';
 import { withRules, type RuleList } from '../handout-rules.ts';
 import { enforceDeadlines, type Deadlines } from './deadlines.ts';
 import { FaultPacer, type PacedFault } from './paced-faults.ts';
 import { Replay, type Recording } from './replay.ts';
 import { Session, type Driver } from './session.ts';
-import { labWorld } from '../../framework/harness/define/experiment-support.ts';
+import { labWorld } from '../../framework/definitions/define/experiment-support.ts';
 import type { ScenarioTester } from '../../framework/harness/run/scenario-tester.ts';
 
 /** The result of a driven scenario's `setup`. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { strictMap, strictValue } from '../../framework/harness/define/strict-values.ts';
+import { strictMap, strictValue } from '../../framework/definitions/define/strict-values.ts';
 import { stateJson } from './state-json.ts';
 
 test('a state has the JSON whose hash saved plans contain, and a shared part is read once', () => {

@@ -1,9 +1,9 @@
 /** The steps that build RPC from one-way messages. */
-import { defineScenario } from '../../framework/harness/define/scenario.ts';
+import { defineScenario } from '../../framework/definitions/define/scenario.ts';
 import type { Program } from '../../sim/index.ts';
 import { makeRetryingCaller, makeTimedCaller, serveAtMostOnce, type Request } from './solutions.ts';
 import { inputsOf, naming, type Step } from './step.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
+import { valueText } from '../../framework/common/value-text.ts';
 
 const WORDS = ['ant', 'bee', 'cat', 'dog'];
 const UNKNOWN_ARGS = 'unknown args';

@@ -1,5 +1,5 @@
-import { definePack } from '../../framework/harness/pack/define-pack.ts';
-import type { Pack } from '../../framework/harness/pack/pack.ts';
+import { definePack } from '../../framework/pack/define-pack.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
 import { withRules } from '../handout-rules.ts';
 import { atLeastOnce, atMostOnce, timeouts } from './messages.ts';
 import { asking, crawler, votes } from './parallel-calls.ts';

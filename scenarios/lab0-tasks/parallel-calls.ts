@@ -1,10 +1,10 @@
 /** The steps in which one node makes several calls at the same time. */
-import { fleet } from '../../framework/harness/define/fleet.ts';
-import { defineScenario } from '../../framework/harness/define/scenario.ts';
+import { fleet } from '../../framework/definitions/define/fleet.ts';
+import { defineScenario } from '../../framework/definitions/define/scenario.ts';
 import type { Random } from '../../sim/index.ts';
 import { askAll, crawlSite, winsVote } from './solutions.ts';
 import { inputsOf, naming, Overlap, type Step } from './step.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
+import { valueText } from '../../framework/common/value-text.ts';
 
 const IN_ORDER = 'askAll returns the replies in the order of the peers';
 const ASKS_AT_ONCE = 'askAll returns within 200 ms';

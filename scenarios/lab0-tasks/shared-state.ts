@@ -1,9 +1,9 @@
 /** The steps in which several tasks of one node share its state. */
-import { fleet } from '../../framework/harness/define/fleet.ts';
-import { defineScenario } from '../../framework/harness/define/scenario.ts';
+import { fleet } from '../../framework/definitions/define/fleet.ts';
+import { defineScenario } from '../../framework/definitions/define/scenario.ts';
 import { makeBoxOffice, makeStoredCounter, makeWorkQueue } from './solutions.ts';
 import { inputsOf, naming, type Step } from './step.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
+import { valueText } from '../../framework/common/value-text.ts';
 
 /** The virtual time after which a call counts as stuck, in ms. */
 const STUCK_MS = 10_000;

@@ -1,5 +1,5 @@
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import type { RunState } from '../../framework/harness/define/tester.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { RunState } from '../../framework/definitions/define/tester.ts';
 import { Streams, type Random } from '../../sim/index.ts';
 
 /** One step of lab 0. It is a part of the lab with a single test. */

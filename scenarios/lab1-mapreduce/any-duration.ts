@@ -1,9 +1,9 @@
 import { partitionOf, type Application } from '../../mapreduce/index.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
 import { Cluster, COORDINATOR, mapReduceLayers } from './cluster.ts';
 import { inputsOf } from './inputs.ts';
 import { TaskObserver } from './task-observer.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import type { MakeApplication, MapReduceLayers } from '../../mapreduce/index.ts';
 import type { Env } from '../../sim/index.ts';
 

@@ -18,7 +18,7 @@ import { intermediateName } from '../../mapreduce/names.ts';
 import { encode } from '../../mapreduce/pairs.ts';
 import { packs } from '../catalogue.ts';
 import { lab1Edits } from '../testing/wrong-solutions/lab1.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import {
   firstFailure,
   findDiscrepancies,

@@ -5,7 +5,7 @@ import {
   workerPorts,
   type CoordinatorRules,
 } from '../../mapreduce/index.ts';
-import type { Bug } from '../../framework/harness/pack/define-pack.ts';
+import type { Bug } from '../../framework/pack/define-pack.ts';
 
 const withRule = (rule: Partial<CoordinatorRules>): Pick<Bug, 'layers'> => ({
   layers: { makeCoordinator: coordinatorOf({ ...coordinatorRules, ...rule }) },

@@ -1,10 +1,10 @@
 import type { FaultAction, Kinds, RecipeName } from '../../sim/index.ts';
 import type { Intermediate } from '../../mapreduce/index.ts';
 import { outputName } from '../../mapreduce/index.ts';
-import { drawChaos, drawWorld } from '../../framework/harness/define/chaos.ts';
-import type { Phases } from '../../framework/harness/define/phases.ts';
-import type { Decisions, Intent } from '../../framework/harness/define/plan.ts';
-import type { DrawStream } from '../../framework/harness/define/scenario.ts';
+import { drawChaos, drawWorld } from '../../framework/definitions/define/chaos.ts';
+import type { Phases } from '../../framework/definitions/define/phases.ts';
+import type { Decisions, Intent } from '../../framework/definitions/define/plan.ts';
+import type { DrawStream } from '../../framework/definitions/define/scenario.ts';
 import { COORDINATOR, FILES, workerIds } from './cluster.ts';
 
 export interface ChaosParams extends Phases {

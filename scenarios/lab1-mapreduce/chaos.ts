@@ -8,16 +8,16 @@ import {
   type MakeApplication,
   type MapReduceLayers,
 } from '../../mapreduce/index.ts';
-import type { Probe } from '../../framework/harness/judge/check.ts';
-import { oneRunIn, seen, withFault } from '../../framework/harness/judge/probes.ts';
-import { phaseFields, settableMs } from '../../framework/harness/define/phases.ts';
-import type { Plan } from '../../framework/harness/define/plan.ts';
+import type { Probe } from '../../framework/definitions/define/check.ts';
+import { oneRunIn, seen, withFault } from '../../framework/definitions/judge/probes.ts';
+import { phaseFields, settableMs } from '../../framework/definitions/define/phases.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
 import {
   defineScenario,
   type Scenario,
   type ScenarioDefinition,
-} from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+} from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { drawJobChaos, drawLostDisks, drawPowerCuts, READER } from './chaos-plan.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, mapReduceLayers } from './cluster.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { FaultAction } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { COORDINATOR } from './cluster.ts';
 

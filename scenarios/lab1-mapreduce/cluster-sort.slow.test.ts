@@ -3,8 +3,8 @@
  * such as the benefit of backup tasks, must also appear at this size.
  */
 import { describe, expect, test } from 'vitest';
-import type { JsonObject } from '../../framework/harness/define/plan.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { JsonObject } from '../../framework/definitions/define/plan.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 import { clusterSort } from './cluster-sort.ts';
 

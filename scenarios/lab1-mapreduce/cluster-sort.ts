@@ -6,13 +6,13 @@ import {
   type MapReduceLayers,
 } from '../../mapreduce/index.ts';
 import { hardwareByName, type FaultAction, type HardwareProfile } from '../../sim/index.ts';
-import { settableMs } from '../../framework/harness/define/phases.ts';
+import { settableMs } from '../../framework/definitions/define/phases.ts';
 import {
   defineScenario,
   type DrawStream,
   type Scenario,
-} from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+} from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { bulkApplication, bulkOutput, bulkPorts, rack, replicated, storing } from './bulk.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, COORDINATOR, workerIds } from './cluster.ts';

@@ -1,8 +1,8 @@
 /** Copies a coordinator's view into the state that invariants and timelines read. */
-import { MissingField } from '../../framework/harness/define/lazy-field.ts';
-import type { StateSource } from '../../framework/harness/define/state-source.ts';
-import { strictValue } from '../../framework/harness/define/strict-values.ts';
-import { viewOf } from '../../framework/harness/record/layer-call.ts';
+import { MissingField } from '../../framework/definitions/define/lazy-field.ts';
+import type { StateSource } from '../../framework/definitions/define/state-source.ts';
+import { strictValue } from '../../framework/definitions/define/strict-values.ts';
+import { viewOf } from '../../framework/definitions/recording/layer-call.ts';
 import type { Coordinator, CoordinatorView, TaskView } from '../../mapreduce/index.ts';
 
 const NO_TASKS = /* @__PURE__ */ new MissingField(

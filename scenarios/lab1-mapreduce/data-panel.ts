@@ -1,5 +1,5 @@
 /** Shows the data that flows through a job: what each task reads and what it emits. */
-import type { DataRow, Panel, Tester } from '../../framework/harness/index.ts';
+import type { DataRow, Panel, Tester } from '../../framework/authoring/index.ts';
 import { partitionOf, type Application } from '../../mapreduce/index.ts';
 import { inputName } from './inputs.ts';
 

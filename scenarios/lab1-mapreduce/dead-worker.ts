@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { Peer, Problem } from '../../sim/index.ts';
 import { wordCount, type MakeApplication } from '../../mapreduce/index.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, mapReduceLayers, workerIds } from './cluster.ts';
 import { drawInputs } from './inputs.ts';

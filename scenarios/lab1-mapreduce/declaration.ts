@@ -1,5 +1,5 @@
 /** Declares the cluster of lab 1, for its chaos scenarios and for `withCluster`. */
-import type { ClusterDeclaration } from '../../framework/harness/define/cluster.ts';
+import type { ClusterDeclaration } from '../../framework/definitions/define/cluster.ts';
 import { toleranceOf } from '../clusters.ts';
 import { workerIds } from './cluster.ts';
 

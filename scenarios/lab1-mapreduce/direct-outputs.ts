@@ -1,5 +1,5 @@
 import type { Files } from '../../mapreduce/index.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { fingerprintOf } from './recorded-files.ts';
 

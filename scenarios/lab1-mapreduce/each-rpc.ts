@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import { RPC_FAULTS, RpcFaults } from '../../framework/harness/workload/rpc-faults.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import { RPC_FAULTS, RpcFaults } from '../../framework/authoring/workload/rpc-faults.ts';
 import { wordCount, type MakeApplication } from '../../mapreduce/index.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, COORDINATOR, mapReduceLayers } from './cluster.ts';
 import { drawInputs } from './inputs.ts';
-import { lasting } from '../../framework/harness/define/plan.ts';
+import { lasting } from '../../framework/definitions/define/plan.ts';
 
 /** The number of tasks in each phase. It is enough for every RPC of a task to meet every fault. */
 const TASKS = 10;

@@ -1,11 +1,11 @@
 /** Sizes a MapReduce job for the time of an experiment. */
 import { z } from 'zod';
-import { settableMs } from '../../framework/harness/define/phases.ts';
+import { settableMs } from '../../framework/definitions/define/phases.ts';
 import {
   labWorld,
   type ExperimentSupport,
-} from '../../framework/harness/define/experiment-support.ts';
-import { sum } from '../../framework/harness/sum.ts';
+} from '../../framework/definitions/define/experiment-support.ts';
+import { sum } from '../../framework/common/sum.ts';
 import { MAX_TIME_MS } from '../../framework/harness/experiment/amounts.ts';
 import type { MapReduceLayers } from '../../mapreduce/index.ts';
 

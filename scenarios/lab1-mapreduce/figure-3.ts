@@ -1,5 +1,5 @@
-import type { Figure } from '../../framework/harness/pack/figure.ts';
-import type { JsonObject } from '../../framework/harness/define/plan.ts';
+import type { Figure } from '../../framework/pack/figure.ts';
+import type { JsonObject } from '../../framework/definitions/define/plan.ts';
 import { clusterSort } from './cluster-sort.ts';
 
 /** Scenario parameters that reproduce the paper's cluster (§5.1) and its sort job (§5.3). */

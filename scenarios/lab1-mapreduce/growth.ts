@@ -1,7 +1,7 @@
 import type { Application } from '../../mapreduce/index.ts';
 import { hashString } from '../../sim/index.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import { expectBoundedGrowth, randomText } from '../../framework/harness/workload/growth.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import { expectBoundedGrowth, randomText } from '../../framework/authoring/workload/growth.ts';
 import { Cluster, COORDINATOR, FILES, mapReduceLayers } from './cluster.ts';
 import { inputsOf } from './inputs.ts';
 

@@ -1,4 +1,4 @@
-import type { Hint } from '../../framework/harness/pack/pack.ts';
+import type { Hint } from '../../framework/pack/pack.ts';
 import { labHints } from '../handout-rules.ts';
 
 /** Debugging hints for students. Each hint lists the checks for whose failure it is shown. */

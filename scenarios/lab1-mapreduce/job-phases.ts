@@ -1,5 +1,5 @@
-import { throughPhases, type Phases } from '../../framework/harness/define/phases.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import { throughPhases, type Phases } from '../../framework/definitions/define/phases.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import type { Cluster } from './cluster.ts';
 
 /**

@@ -3,8 +3,8 @@
  * compare a job with a sequential run, which shares any bug of an application or of its records.
  */
 import { z } from 'zod';
-import { phaseFields } from '../../framework/harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import { phaseFields } from '../../framework/definitions/define/phases.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
 import { grep, invertedIndex, sort, wordCount, type Application } from '../../mapreduce/index.ts';
 import { drawJobChaos } from './chaos-plan.ts';
 import { outputsAreWrittenOnce } from './checks.ts';

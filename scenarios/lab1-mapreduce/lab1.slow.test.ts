@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { JsonObject } from '../../framework/harness/define/plan.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { JsonObject } from '../../framework/definitions/define/plan.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { registry } from '../testing/caught.ts';
 import { expectPass, results, type Least } from '../testing/passing.ts';
 

@@ -1,4 +1,4 @@
-import type { MessagesView, MessageLabel, Sent } from '../../framework/harness/pack/view.ts';
+import type { MessagesView, MessageLabel, Sent } from '../../framework/pack/view.ts';
 import type { AssignReply, Attempt, CompleteArgs, CompleteReply } from '../../mapreduce/index.ts';
 
 const formatTask = ({ kind, task }: Pick<Attempt, 'kind' | 'task'>): string => `${kind} ${task}`;

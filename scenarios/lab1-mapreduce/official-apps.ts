@@ -1,9 +1,9 @@
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import {
   AWKWARD_KEYS,
   AWKWARD_VALUES,
   labInput,
-} from '../../framework/harness/workload/awkward-inputs.ts';
+} from '../../framework/authoring/workload/awkward-inputs.ts';
 import {
   wordCount,
   type Application,

@@ -1,5 +1,5 @@
 /** Ports of the course's tests of lab 1: test-mr.sh until 2025, and mr/mr_test.go in 2026. */
-import { groupBy } from '../../framework/harness/group-by.ts';
+import { groupBy } from '../../framework/common/group-by.ts';
 import { z } from 'zod';
 import {
   invertedIndex,
@@ -8,9 +8,9 @@ import {
   type MapReduceLayers,
 } from '../../mapreduce/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { hasCourseRules, rulesField } from '../../framework/harness/define/params.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { hasCourseRules, rulesField } from '../../framework/definitions/define/params.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, COORDINATOR, mapReduceLayers } from './cluster.ts';
 import { drawInputs } from './inputs.ts';

@@ -1,6 +1,6 @@
 import type { Files } from '../../mapreduce/index.ts';
 import { pack, type Env } from '../../sim/index.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 
 type Recorder = Pick<Tester<unknown, unknown>, 'count' | 'expect' | 'probe' | 'record'>;
 

@@ -1,4 +1,4 @@
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import type { Application } from '../../mapreduce/index.ts';
 import { pack, type Env } from '../../sim/index.ts';
 

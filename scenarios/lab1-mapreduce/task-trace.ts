@@ -6,7 +6,7 @@ import {
   traceViewChange,
   tryView,
   type ViewedItem,
-} from '../../framework/harness/record/layer-call.ts';
+} from '../../framework/definitions/recording/layer-call.ts';
 import { coordinatorSource } from './coordinator-source.ts';
 
 /**

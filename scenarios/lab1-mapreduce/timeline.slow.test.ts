@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import type { Span } from '../../framework/harness/define/span.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import type { Span } from '../../framework/definitions/define/span.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { runPlan } from '../../framework/harness/run/run-plan.ts';

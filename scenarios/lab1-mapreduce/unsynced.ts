@@ -1,9 +1,9 @@
 import { wordCount, type Intermediate } from '../../mapreduce/index.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
 import {
   cutPowerWhileUnsynced,
   losesUnsyncedWrites,
-} from '../../framework/harness/workload/power-cuts.ts';
+} from '../../framework/authoring/workload/power-cuts.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, mapReduceLayers, workerIds } from './cluster.ts';
 import { drawInputs } from './inputs.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Application } from '../../mapreduce/index.ts';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { runPlan, type Run } from '../../framework/harness/run/run-plan.ts';

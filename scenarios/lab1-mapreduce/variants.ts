@@ -1,4 +1,4 @@
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { type LabCluster, shortWindows } from '../standard-variants.ts';
 import type { ChaosParams } from './chaos-plan.ts';
 import { mapReduceChaos } from './chaos.ts';

@@ -1,4 +1,4 @@
-import type { View } from '../../framework/harness/pack/view.ts';
+import type { View } from '../../framework/pack/view.ts';
 import { mapReduceClusters } from './cluster-view.ts';
 import { mapReduceWords } from './message-labels.ts';
 

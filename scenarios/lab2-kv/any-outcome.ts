@@ -1,9 +1,9 @@
 /** Tests a lock against the worst clerk that the handout allows, whichever clerk the user wrote. */
 import type { KvClerk, KvLayers, PutOutcome } from '../../kvsrv/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { valueText } from '../../framework/common/value-text.ts';
 import { addClerk, addServer, kvLayers } from './cluster.ts';
 import { addLock } from './recorded-lock.ts';
 

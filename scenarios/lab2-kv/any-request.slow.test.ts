@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { keysOf } from '../../framework/harness/workload/keyed.ts';
+import { keysOf } from '../../framework/authoring/workload/keyed.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 import { kvAnyRequest } from './any-request.ts';
 import { kvLayers } from './cluster.ts';

@@ -1,20 +1,20 @@
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { storedBytes } from '../../framework/harness/workload/growth.ts';
-import { keysOf, readBack } from '../../framework/harness/workload/keyed.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { storedBytes } from '../../framework/authoring/workload/growth.ts';
+import { keysOf, readBack } from '../../framework/authoring/workload/keyed.ts';
 import {
   cutPowerWhileUnsynced,
   losesUnsyncedWrites,
-} from '../../framework/harness/workload/power-cuts.ts';
+} from '../../framework/authoring/workload/power-cuts.ts';
 import {
   sendAnyRequests,
   type VersionedClerk,
-} from '../../framework/harness/workload/versioned-kv.ts';
+} from '../../framework/authoring/workload/versioned-kv.ts';
 import type { KvLayers } from '../../kvsrv/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { kvIsLinearizable } from './checks.ts';
 import { addClerk, addRecordedClerk, addServer, kvLayers, SERVER } from './cluster.ts';
-import { ScriptedNode } from '../../framework/harness/workload/scripted-node.ts';
+import { ScriptedNode } from '../../framework/authoring/workload/scripted-node.ts';
 import type { KvClerk } from '../../kvsrv/index.ts';
 
 const CLIENTS = ['c0', 'c1', 'c2'];

@@ -18,7 +18,7 @@ import {
 } from '../../kvsrv/index.ts';
 import { packs } from '../catalogue.ts';
 import { lab2Edits } from '../testing/wrong-solutions/lab2.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { findDiscrepancies, withTitles, type BrokenCase } from '../testing/broken-code.ts';
 
 const registry = new Registry(packs);

@@ -1,5 +1,5 @@
-import type { BrokenAssumption } from '../../framework/harness/define/assumptions.ts';
-import type { Plan } from '../../framework/harness/define/plan.ts';
+import type { BrokenAssumption } from '../../framework/definitions/define/assumptions.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
 import type { FaultAction, NodeTarget } from '../../sim/index.ts';
 import { kvIsLinearizable } from './checks.ts';
 

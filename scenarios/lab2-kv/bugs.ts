@@ -12,7 +12,7 @@ import {
   type LockRules,
   type ServerRules,
 } from '../../kvsrv/index.ts';
-import type { Bug } from '../../framework/harness/pack/define-pack.ts';
+import type { Bug } from '../../framework/pack/define-pack.ts';
 
 type Wrong = Pick<Bug, 'layers'>;
 

@@ -1,5 +1,5 @@
-import type { Probe } from '../../framework/harness/judge/check.ts';
-import { oneRunIn, seen, withFault } from '../../framework/harness/judge/probes.ts';
+import type { Probe } from '../../framework/definitions/define/check.ts';
+import { oneRunIn, seen, withFault } from '../../framework/definitions/judge/probes.ts';
 
 /** The network faults that must occur during a sweep. */
 export const networkProbes: readonly Probe[] = [

@@ -1,10 +1,10 @@
 import { lockModel } from '../../porcupine-ts/models/lock.ts';
 import { openMaybe } from '../../porcupine-ts/models/open-maybe.ts';
 import { versionedKvLabModel } from '../../porcupine-ts/models/versioned-kv-lab.ts';
-import { linearizable } from '../../framework/harness/judge/linearizable.ts';
-import type { Check } from '../../framework/harness/judge/check.ts';
-import { hasCourseRules } from '../../framework/harness/define/params.ts';
-import { canGiveUp } from '../../framework/harness/workload/clients.ts';
+import { linearizable } from '../../framework/definitions/judge/linearizable.ts';
+import type { Check } from '../../framework/definitions/define/check.ts';
+import { hasCourseRules } from '../../framework/definitions/define/params.ts';
+import { canGiveUp } from '../../framework/definitions/define/clients.ts';
 import { explainWrongError } from './wrong-error.ts';
 import { isKvExtended, kvModel } from './declared-model.ts';
 

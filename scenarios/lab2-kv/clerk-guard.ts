@@ -6,14 +6,14 @@ import type {
   PutOutcome,
 } from '../../kvsrv/index.ts';
 import type { Env, Peer } from '../../sim/index.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
-import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { checkedResult } from '../../framework/definitions/judge/checked-result.ts';
+import { forwardMethods } from '../../framework/authoring/workload/forward-methods.ts';
 import {
   KV_OPERATIONS,
   outputOf,
   wrapOperations,
-} from '../../framework/harness/define/kv-operations.ts';
+} from '../../framework/definitions/define/kv-operations.ts';
 
 type Checker = Pick<Tester<unknown, unknown>, 'expect' | 'expectWithin' | 'skipCheck' | 'world'>;
 

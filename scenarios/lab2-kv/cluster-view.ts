@@ -12,8 +12,8 @@ import {
   type NodeLook,
   type NodeState,
   type Panel,
-} from '../../framework/harness/index.ts';
-import { callText } from '../../framework/harness/value-text.ts';
+} from '../../framework/authoring/index.ts';
+import { callText } from '../../framework/common/value-text.ts';
 
 /** Returns a client that performs operations such as `put k0`, with a pause after each. */
 export function scriptedClient(

@@ -1,4 +1,4 @@
-import type { CourseFigure } from '../../framework/harness/pack/pack.ts';
+import type { CourseFigure } from '../../framework/pack/pack.ts';
 
 /**
  * The measurements of the course's own solution, from the sample test output in the 2025 handout of

@@ -3,14 +3,14 @@ import { ILLEGAL } from '../../porcupine-ts/model/model.ts';
 import { versionedKvModel } from '../../porcupine-ts/models/versioned-kv.ts';
 import type { VersionedKvInput } from '../../porcupine-ts/index.ts';
 import { canonicalJson } from '../../sim/network/canonical-json.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
-import { runUserStep } from '../../framework/harness/judge/user-step.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
+import { runUserStep } from '../../framework/definitions/judge/user-step.ts';
+import { valueText } from '../../framework/common/value-text.ts';
 import {
   KV_OPERATIONS,
   type KvArgs,
   type KvOperation,
-} from '../../framework/harness/define/kv-operations.ts';
+} from '../../framework/definitions/define/kv-operations.ts';
 
 /** The model of the declared operations, against which labs 2, 4 and 5 are checked. */
 export const kvModel: typeof versionedKvModel = declaredModel(KV_OPERATIONS);

@@ -1,6 +1,6 @@
 import type { GetArgs, GetReply, PutArgs, PutReply } from '../../kvsrv/index.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { traceLayerCall } from '../../framework/harness/record/layer-call.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { traceLayerCall } from '../../framework/definitions/recording/layer-call.ts';
 
 /**
  * Checks that a server reveals a write only once it is durable. The format of the server's files is

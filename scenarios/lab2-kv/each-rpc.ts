@@ -1,6 +1,6 @@
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import { RPC_FAULTS, RpcFaults } from '../../framework/harness/workload/rpc-faults.ts';
-import { writeInRounds } from '../../framework/harness/workload/rival-writers.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import { RPC_FAULTS, RpcFaults } from '../../framework/authoring/workload/rpc-faults.ts';
+import { writeInRounds } from '../../framework/authoring/workload/rival-writers.ts';
 import { kvIsLinearizable } from './checks.ts';
 import { addRecordedClerk, addServer, kvLayers } from './cluster.ts';
 

@@ -1,10 +1,10 @@
 import type { Env } from '../../sim/index.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
 import {
   expectBoundedGrowth,
   randomText,
   storedBytes,
-} from '../../framework/harness/workload/growth.ts';
+} from '../../framework/authoring/workload/growth.ts';
 import { addClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 
 const VALUE_BYTES = 1000;

@@ -1,4 +1,4 @@
-import type { Hint } from '../../framework/harness/pack/pack.ts';
+import type { Hint } from '../../framework/pack/pack.ts';
 import { labHints } from '../handout-rules.ts';
 
 const UNRELIABLE = ['TestUnreliableNet'];

@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import type { KvClerk, KvLayers, Lock } from '../../kvsrv/index.ts';
 import type { AimedFaults, Env, FaultAction, Random } from '../../sim/index.ts';
-import { drawChaos } from '../../framework/harness/define/chaos.ts';
-import type { Phases } from '../../framework/harness/define/phases.ts';
-import type { Intent } from '../../framework/harness/define/plan.ts';
-import type { DrawStream } from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { patienceSettings } from '../../framework/harness/workload/clients.ts';
-import { sleepUntil, startField } from '../../framework/harness/workload/follow-faults.ts';
+import { drawChaos } from '../../framework/definitions/define/chaos.ts';
+import type { Phases } from '../../framework/definitions/define/phases.ts';
+import type { Intent } from '../../framework/definitions/define/plan.ts';
+import type { DrawStream } from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { patienceSettings } from '../../framework/definitions/define/clients.ts';
+import { sleepUntil, startField } from '../../framework/definitions/define/follow-faults.ts';
 import { addLock } from './recorded-lock.ts';
 
 /** An operation that acquires nested locks, holds them, and releases them. */

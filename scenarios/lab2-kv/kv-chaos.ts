@@ -1,23 +1,26 @@
 import { z } from 'zod';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import { oneRunIn, seen } from '../../framework/harness/judge/probes.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import { oneRunIn, seen } from '../../framework/definitions/judge/probes.ts';
 import { kvIsLinearizable } from './checks.ts';
 import {
   finishAfterHealing,
   phaseFields,
   settableMs,
-} from '../../framework/harness/define/phases.ts';
-import { keysOf, readBack } from '../../framework/harness/workload/keyed.ts';
+} from '../../framework/definitions/define/phases.ts';
+import { keysOf, readBack } from '../../framework/authoring/workload/keyed.ts';
 import {
   addKvClient,
   drawKvOperations,
   kvExperiment,
   readsField,
-} from '../../framework/harness/workload/versioned-kv.ts';
+} from '../../framework/authoring/workload/versioned-kv.ts';
 import { BUDGET, drawCrashPoints, drawKvChaos, drawWithoutCrashes } from './chaos-plan.ts';
 import { addRecordedClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { chaosProbes, networkProbes } from './chaos-probes.ts';
-import { MAX_CLIENTS, MAX_OPERATIONS } from '../../framework/harness/define/experiment-support.ts';
+import {
+  MAX_CLIENTS,
+  MAX_OPERATIONS,
+} from '../../framework/definitions/define/experiment-support.ts';
 import { kvCluster } from './declaration.ts';
 import { duplicatedPuts } from './assumptions.ts';
 

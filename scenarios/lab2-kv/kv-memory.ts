@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import type { KvClerk, KvLayers } from '../../kvsrv/index.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { rulesField } from '../../framework/harness/define/params.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { rulesField } from '../../framework/definitions/define/params.ts';
 import { stricter } from '../stricter.ts';
 import { ClerkGuard } from './clerk-guard.ts';
 import { addServer, kvLayers, SERVER } from './cluster.ts';
-import { MAX_OPERATIONS } from '../../framework/harness/define/experiment-support.ts';
+import { MAX_OPERATIONS } from '../../framework/definitions/define/experiment-support.ts';
 
 /**
  * The number of puts before the heap is first measured, so that one-time allocations do not count.

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { JsonObject } from '../../framework/harness/define/plan.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import type { JsonObject } from '../../framework/definitions/define/plan.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { registry } from '../testing/caught.ts';
 import { expectPass, results, type Least } from '../testing/passing.ts';
 

@@ -5,7 +5,7 @@ import type {
   Lesson,
   Move,
   RunSpec,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { PutArgs, PutReply } from '../../kvsrv/index.ts';
 import { scriptedClient } from './cluster-view.ts';
 

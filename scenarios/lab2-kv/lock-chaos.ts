@@ -1,12 +1,12 @@
 import { z } from 'zod';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
 import {
   finishAfterHealing,
   phaseFields,
   settableMs,
-} from '../../framework/harness/define/phases.ts';
+} from '../../framework/definitions/define/phases.ts';
 import { BUDGET, drawKvChaos, drawWithoutCrashes } from './chaos-plan.ts';
-import type { Probe } from '../../framework/harness/judge/check.ts';
+import type { Probe } from '../../framework/definitions/define/check.ts';
 import { chaosProbes, networkProbes } from './chaos-probes.ts';
 import { lockIsExclusive } from './checks.ts';
 import { addClerk, addServer, kvLayers, SERVER } from './cluster.ts';
@@ -16,7 +16,7 @@ import {
   labWorld,
   MAX_CLIENTS,
   MAX_OPERATIONS,
-} from '../../framework/harness/define/experiment-support.ts';
+} from '../../framework/definitions/define/experiment-support.ts';
 import { kvCluster } from './declaration.ts';
 import { withLocks } from '../clusters.ts';
 import { duplicatedLockPuts } from './assumptions.ts';

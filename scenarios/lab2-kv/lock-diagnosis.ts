@@ -1,6 +1,6 @@
 /** Explains two holders of a lock by a release that has overwritten the first holder's value. */
-import type { Diagnosis } from '../../framework/harness/pack/diagnosis.ts';
-import { layerCallOf } from '../../framework/harness/record/layer-call.ts';
+import type { Diagnosis } from '../../framework/definitions/define/diagnosis.ts';
+import { layerCallOf } from '../../framework/definitions/recording/layer-call.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 
 /** The fields that this module reads from the payload of an operation, a put or its reply. */

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import type { KvClerk, KvLayers, Lock } from '../../kvsrv/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { hasCourseRules, rulesField } from '../../framework/harness/define/params.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { hasCourseRules, rulesField } from '../../framework/definitions/define/params.ts';
 import { lockIsExclusive } from './checks.ts';
 import { addClerk, addServer, kvLayers } from './cluster.ts';
 import { addLock } from './recorded-lock.ts';

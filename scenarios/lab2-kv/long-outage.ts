@@ -1,5 +1,5 @@
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import { outlastOutage } from '../../framework/harness/workload/outage.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import { outlastOutage } from '../../framework/authoring/workload/outage.ts';
 import { kvIsLinearizable } from './checks.ts';
 import { addRecordedClerk, addServer, kvLayers } from './cluster.ts';
 

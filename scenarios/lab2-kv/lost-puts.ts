@@ -1,7 +1,7 @@
 import type { KvLayers, Lock } from '../../kvsrv/index.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { ScriptedNode } from '../../framework/harness/workload/scripted-node.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { ScriptedNode } from '../../framework/authoring/workload/scripted-node.ts';
 import { lockIsExclusive } from './checks.ts';
 import { addClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { addLock } from './recorded-lock.ts';

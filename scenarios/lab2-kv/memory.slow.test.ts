@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { summarise } from '../../framework/harness/sweep/tally.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadUserCode } from '../../framework/harness/user-code/node-user-code.ts';
+import { loadUserCode } from '../../framework/loader/user-code/node-user-code.ts';
 import { writeSources } from '../../framework/nodejs/testing/run-sources.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { userModules } from '../node-catalogue.ts';

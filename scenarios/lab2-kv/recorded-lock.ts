@@ -1,10 +1,10 @@
 import type { KvClerk, KvLayers, Lock } from '../../kvsrv/index.ts';
 import type { Env, World } from '../../sim/index.ts';
-import type { Selector } from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { tracedResult } from '../../framework/harness/record/layer-call.ts';
-import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
-import { wrapOperations } from '../../framework/harness/define/kv-operations.ts';
+import type { Selector } from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { tracedResult } from '../../framework/definitions/recording/layer-call.ts';
+import { forwardMethods } from '../../framework/authoring/workload/forward-methods.ts';
+import { wrapOperations } from '../../framework/definitions/define/kv-operations.ts';
 
 /**
  * Creates a lock of the implementation under test, and records its use for the mutual exclusion

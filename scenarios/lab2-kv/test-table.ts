@@ -1,4 +1,4 @@
-import type { TestRow } from '../../framework/harness/pack/test-table.ts';
+import type { TestRow } from '../../framework/pack/test-table.ts';
 
 /** The tests that grade lab 2, starting with the course's. The course added the lock in 2025. */
 export const gradedTests: readonly TestRow[] = [

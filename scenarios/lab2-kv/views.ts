@@ -1,4 +1,4 @@
-import type { View } from '../../framework/harness/pack/view.ts';
+import type { View } from '../../framework/pack/view.ts';
 
 /** The viewer's table of a store's keys. */
 export const keysView: View = {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { HistoryLine } from '../../framework/harness/define/history.ts';
+import type { HistoryLine } from '../../framework/definitions/define/history.ts';
 import { explainWrongError } from './wrong-error.ts';
 
 type Step = readonly [input: object, output: object];

@@ -1,11 +1,11 @@
-import { subjectOfRecords } from '../../framework/harness/judge/subject.ts';
+import { subjectOfRecords } from '../../framework/definitions/judge/subject.ts';
 import { z } from 'zod';
 import type { Command } from '../../raft/index.ts';
 import type { Random, Problem } from '../../sim/index.ts';
-import { PREMISE } from '../../framework/harness/judge/stored-check-names.ts';
+import { PREMISE } from '../../framework/definitions/define/stored-check-names.ts';
 import type { Also } from './extra-faults.ts';
 import type { Cluster } from './cluster.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
+import { valueText } from '../../framework/common/value-text.ts';
 
 /**
  * The `limitFactor` parameter. It multiplies the time limits of the tests, for a Raft

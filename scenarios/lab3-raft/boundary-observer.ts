@@ -1,7 +1,7 @@
 import type { Apply, ApplyMessage, LogView, Persister, Raft, RaftView } from '../../raft/index.ts';
 import { paperMethod } from '../../raft/checking/rpc-names.ts';
-import { hasCourseRules } from '../../framework/harness/define/params.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import { hasCourseRules } from '../../framework/definitions/define/params.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import {
   acknowledgedBy,
   isPositive,

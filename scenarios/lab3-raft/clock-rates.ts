@@ -1,6 +1,6 @@
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import type { ScenarioTester } from '../../framework/harness/run/scenario-tester.ts';
-import { isBuiltFromParts } from '../../framework/harness/user-code/complete-layers.ts';
+import { isBuiltFromParts } from '../../framework/loader/user-code/complete-layers.ts';
 import type { MakeRaft } from '../../raft/index.ts';
 
 /** Two servers move apart by a message delay of 1 ms within one election timeout. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ClusterState } from '../../framework/harness/index.ts';
+import type { ClusterState } from '../../framework/authoring/index.ts';
 import { electionPanel } from './cluster-view.ts';
 import type { RaftFields } from './raft-look.ts';
 import { raftWords } from './message-labels.ts';

@@ -9,7 +9,7 @@ import {
   type Panel,
   type QuorumCounter,
   type StoredEntry,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { RequestVoteArgs, RequestVoteReply } from '../../raft/index.ts';
 import { narrateLeadership, raftLook, type RaftFields } from './raft-look.ts';
 

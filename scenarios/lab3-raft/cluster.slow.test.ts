@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { makeRaft, type MakeRaft, type Raft, type RaftLayers } from '../../raft/index.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { Cluster, raftLayers } from './cluster.ts';
 

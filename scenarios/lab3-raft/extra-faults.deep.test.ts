@@ -1,10 +1,10 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
 import { userModules } from '../node-catalogue.ts';
 import { median } from '../../framework/harness/sweep/summary.ts';
-import { Target } from '../../framework/harness/load/node-target.ts';
+import { Target } from '../../framework/loader/load/node-target.ts';
 import { ALSO } from './extra-faults.ts';
 
 const registry = new Registry(packs);

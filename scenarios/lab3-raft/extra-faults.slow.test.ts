@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { raftOf, raftPorts, raftRules } from '../../raft/index.ts';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
-import type { Layers } from '../../framework/harness/define/scenario.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
+import type { Layers } from '../../framework/definitions/define/scenario.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { ALSO, type Also } from './extra-faults.ts';

@@ -1,6 +1,6 @@
 import type { FaultAction, Random } from '../../sim/index.ts';
-import type { Decisions } from '../../framework/harness/define/plan.ts';
-import type { DrawStream } from '../../framework/harness/define/scenario.ts';
+import type { Decisions } from '../../framework/definitions/define/plan.ts';
+import type { DrawStream } from '../../framework/definitions/define/scenario.ts';
 
 /** Kinds of extra faults that can be added to a course test. The course injects none of them. */
 export const ALSO = [

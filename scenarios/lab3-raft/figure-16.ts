@@ -1,4 +1,4 @@
-import type { Figure, FigureCurve } from '../../framework/harness/pack/figure.ts';
+import type { Figure, FigureCurve } from '../../framework/pack/figure.ts';
 import { leaderless } from './leaderless.ts';
 
 /**

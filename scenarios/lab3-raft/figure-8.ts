@@ -1,5 +1,5 @@
 import type { RaftLayers } from '../../raft/index.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import type { Official } from './assertions.ts';
 import type { Cluster } from './cluster.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { passing } from '../testing/passing-plans.ts';
 import { loadBug } from '../testing/node-changed-example.ts';
 import { raftPlans } from './testing/raft-plans.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { bearableKinds } from '../../tools/testing/index.ts';
 import { drawing, eachKind, passing, ActivityTotals } from '../testing/passing-plans.ts';
 import { raftPlans } from './testing/raft-plans.ts';

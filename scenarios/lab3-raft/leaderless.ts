@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { fleet } from '../../framework/harness/define/fleet.ts';
-import { settableMs } from '../../framework/harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import { fleet } from '../../framework/definitions/define/fleet.ts';
+import { settableMs } from '../../framework/definitions/define/phases.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
 import {
   type AppendEntriesArgs,
   makeRaft,

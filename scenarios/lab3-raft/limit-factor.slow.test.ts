@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { makeRaft, type MakeRaft } from '../../raft/index.ts';
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { lab3 } from './pack.ts';
 

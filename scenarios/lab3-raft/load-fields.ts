@@ -1,6 +1,6 @@
 /** The parameters that several Raft scenarios share, each with its own default. */
 import { z } from 'zod';
-import { settableMs } from '../../framework/harness/define/phases.ts';
+import { settableMs } from '../../framework/definitions/define/phases.ts';
 
 /** Returns the schema of the parameter `snapshotEvery`. */
 export function snapshotEveryField(entries: number): z.ZodDefault<z.ZodInt> {

@@ -1,9 +1,4 @@
-import type {
-  LastEntry,
-  MessagesView,
-  MessageLabel,
-  Sent,
-} from '../../framework/harness/pack/view.ts';
+import type { LastEntry, MessagesView, MessageLabel, Sent } from '../../framework/pack/view.ts';
 import type {
   AppendEntriesArgs,
   AppendEntriesReply,

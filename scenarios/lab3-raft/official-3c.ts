@@ -1,4 +1,4 @@
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import type { Official } from './assertions.ts';
 import { churn } from './churn.ts';
 import type { Cluster } from './cluster.ts';

@@ -1,8 +1,12 @@
 import { z } from 'zod';
 import type { RaftLayers } from '../../raft/index.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { viewField, hasCourseRules, rulesField } from '../../framework/harness/define/params.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import {
+  viewField,
+  hasCourseRules,
+  rulesField,
+} from '../../framework/definitions/define/params.ts';
 import { ALSO, ALSO_TEXT, drawAlso } from './extra-faults.ts';
 import { limitFactorField, Official } from './assertions.ts';
 import { Cluster, leader, raftLayers, serverIds } from './cluster.ts';

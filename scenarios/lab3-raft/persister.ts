@@ -1,6 +1,6 @@
 /** Chooses the persister that the testers of labs 3 to 5 give to a server. */
 import { z } from 'zod';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { DamagedState, diskPersister, type Persister } from '../../raft/index.ts';
 import type { Env, World } from '../../sim/index.ts';
 

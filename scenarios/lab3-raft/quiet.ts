@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { phaseFields, settableMs } from '../../framework/harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import { viewField } from '../../framework/harness/define/params.ts';
+import { phaseFields, settableMs } from '../../framework/definitions/define/phases.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import { viewField } from '../../framework/definitions/define/params.ts';
 import { drawAppends } from './chaos/chaos-plan.ts';
 import { logIsLinearizable, throughChaos } from './chaos/chaos.ts';
 import { Cluster, leader, raftLayers } from './cluster.ts';

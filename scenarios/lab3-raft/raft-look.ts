@@ -1,5 +1,5 @@
 /** Defines how the playground draws one Raft server, in lab 3 and in the labs that build on it. */
-import type { NodeLook, NodeState, NodeTimer } from '../../framework/harness/index.ts';
+import type { NodeLook, NodeState, NodeTimer } from '../../framework/authoring/index.ts';
 import type { Role } from '../../raft/index.ts';
 
 /** The fields of a Raft server's state that are published for the cluster diagram. */

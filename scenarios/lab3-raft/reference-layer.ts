@@ -1,5 +1,5 @@
-import type { ReferenceLayer } from '../../framework/harness/define/reference-layer.ts';
-import type { TimelineStyle } from '../../framework/harness/define/timeline-focus.ts';
+import type { ReferenceLayer } from '../../framework/definitions/define/reference-layer.ts';
+import type { TimelineStyle } from '../../framework/definitions/define/timeline-focus.ts';
 
 /** The reference Raft, on which labs 4 and 5 run. */
 export const RAFT_LAYER: ReferenceLayer = {

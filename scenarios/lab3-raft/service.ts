@@ -1,7 +1,7 @@
 import type { ApplyMessage, Command } from '../../raft/index.ts';
 import { hashString, type Problem } from '../../sim/index.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { jsonText } from '../../framework/harness/value-text.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { jsonText } from '../../framework/common/value-text.ts';
 import { isSameJson, plainJson } from '../../sim/network/canonical-json.ts';
 
 export type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'count' | 'probe'>;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { makeRaft, type MakeRaft, type Raft } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { packs } from '../catalogue.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { makeRaft, type StartResult } from '../../raft/index.ts';
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { lab3 } from './pack.ts';
 

@@ -1,6 +1,6 @@
 import { DamagedState } from '../../raft/index.ts';
 import { damagesDisks, DiskError, nodesOf, type NodeOptions } from '../../sim/index.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 
 /** Interval at which the supervisor checks for servers to restart, in ms. */
 const LOOK_MS = 10;

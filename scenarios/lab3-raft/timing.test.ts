@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import { VERSION } from '../../framework/harness/define/version.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
+import { VERSION } from '../../framework/common/version.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { diskPersister, makeRaft, raftOf } from '../../raft/index.ts';
 import { World } from '../../sim/index.ts';

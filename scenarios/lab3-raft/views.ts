@@ -1,4 +1,4 @@
-import type { View } from '../../framework/harness/pack/view.ts';
+import type { View } from '../../framework/pack/view.ts';
 import { raftWords } from './message-labels.ts';
 
 /** The viewer's panels for a Raft server. */

@@ -33,8 +33,8 @@ import {
 import { perfectRsm } from '../../raft/testing/perfect-rsm.ts';
 import type { Env } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import type { Verdict } from '../../framework/harness/judge/verdict.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import type { Verdict } from '../../framework/definitions/define/verdict.ts';
 import { findDiscrepancies, withTitles, type BrokenCase } from '../testing/broken-code.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 

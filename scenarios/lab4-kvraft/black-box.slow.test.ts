@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { makeRaft, type ApplyMessage, type MakeRaft } from '../../raft/index.ts';
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { overSeeds } from '../../tools/testing/over-seeds.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 

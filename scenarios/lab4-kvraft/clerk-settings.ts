@@ -1,5 +1,5 @@
 /** Applies a run's settings to the reference clerks of labs 4 and 5. */
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import type { LeaderSearch, ReplicatedClerkRules } from '../../kvsrv/index.ts';
 import { CALL_TIMEOUT_MS, callWithin } from '../../kvsrv/replicated/clerk.ts';
 import type { PortTimes, Rebuildable } from '../../raft/factory.ts';
@@ -10,7 +10,7 @@ import {
   usesReferenceTimeouts,
   type TimingParams,
 } from '../lab3-raft/timing.ts';
-import { isBuiltFromParts } from '../../framework/harness/user-code/complete-layers.ts';
+import { isBuiltFromParts } from '../../framework/loader/user-code/complete-layers.ts';
 
 type Run = Pick<Tester<unknown, unknown>, 'world' | 'params'>;
 

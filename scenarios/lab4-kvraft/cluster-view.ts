@@ -5,7 +5,7 @@ import {
   type Panel,
   type RunSpec,
   type StoredEntry,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { clientLook, keyRequests, scriptedClient } from '../lab2-kv/cluster-view.ts';
 import { logGrid, narrateRaft } from '../lab3-raft/cluster-view.ts';
 import { raftLook, type RaftFields } from '../lab3-raft/raft-look.ts';

@@ -1,5 +1,5 @@
 import type { StateMachine } from '../../raft/index.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 
 /**
  * A request to the replicated counter. Tests submit `dec` only to a leader that has no majority, so

@@ -1,4 +1,4 @@
-import type { CourseFigure } from '../../framework/harness/pack/pack.ts';
+import type { CourseFigure } from '../../framework/pack/pack.ts';
 
 /** Durations and RPC counts from the sample test output in the course's 2025 lab 4 handout. */
 export const courseFigures: Readonly<Record<string, CourseFigure>> = {

@@ -1,5 +1,5 @@
 /** Declares the cluster of lab 4, for its chaos scenarios and for `withCluster`. */
-import type { ClusterDeclaration } from '../../framework/harness/define/cluster.ts';
+import type { ClusterDeclaration } from '../../framework/definitions/define/cluster.ts';
 import { isClient, LIMITS_MS, mayWait, toleranceOf } from '../clusters.ts';
 import { serverIds } from '../lab3-raft/cluster.ts';
 import { slowdownOf } from '../lab3-raft/timing.ts';

@@ -1,6 +1,6 @@
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import type { Booted, Replicas } from './replicas.ts';
-import { describeStep } from '../../framework/harness/define/revealed.ts';
+import { describeStep } from '../../framework/definitions/define/revealed.ts';
 
 /** A flag that a test shares with its clients. The test sets `isOver` to make them stop. */
 export interface Stage {

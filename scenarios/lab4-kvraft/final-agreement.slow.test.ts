@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import type { ReplicatedKvLayers } from '../../kvsrv/index.ts';
-import { defineScenario } from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import { defineScenario } from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { userModules } from '../node-catalogue.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
-import { loadUserCode } from '../../framework/harness/user-code/node-user-code.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
+import { loadUserCode } from '../../framework/loader/user-code/node-user-code.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { addServers, chaosFields, finishAndAgree, type RunParams } from './chaos/chaos-run.ts';
 import { addRecordedClerk, replicatedKvLayers } from './cluster.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { z } from 'zod';
 import type { MakeReplicatedKvServer, ReplicatedKvLayers } from '../../kvsrv/index.ts';
 import { Trace } from '../../sim/index.ts';
-import { defineScenario } from '../../framework/harness/define/scenario.ts';
+import { defineScenario } from '../../framework/definitions/define/scenario.ts';
 import { wordsOf } from '../../framework/explain/trace/words.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { addClerk, addKvServers, replicatedKvLayers } from './cluster.ts';

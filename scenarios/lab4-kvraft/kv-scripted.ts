@@ -1,13 +1,17 @@
 import { z } from 'zod';
 import type { ReplicatedKvLayers } from '../../kvsrv/index.ts';
-import type { ClientPlan } from '../../framework/harness/define/plan.ts';
+import type { ClientPlan } from '../../framework/definitions/define/plan.ts';
 import {
   defineScenario,
   type DrawStream,
   type Scenario,
-} from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { viewField, hasCourseRules, rulesField } from '../../framework/harness/define/params.ts';
+} from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import {
+  viewField,
+  hasCourseRules,
+  rulesField,
+} from '../../framework/definitions/define/params.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
 import { addKvServers, type KvReplicas, replicatedKvLayers } from './cluster.ts';
 import { ScriptedClient } from './scripted-client.ts';

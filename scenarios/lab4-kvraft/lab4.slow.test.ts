@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
-import type { JsonObject } from '../../framework/harness/define/plan.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
+import type { JsonObject } from '../../framework/definitions/define/plan.ts';
 import { registry } from '../testing/caught.ts';
 import { expectPass, results, type Least } from '../testing/passing.ts';
 import { forSomeSeed } from '../testing/some-seed.ts';

@@ -4,7 +4,7 @@
  * never fills that index, and never commits an entry of an earlier term in it, so such a server
  * relies on the requests of other clients.
  */
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { TESTER } from '../../framework/harness/run/scenario-tester.ts';
 
 /** The pause before each added entry, in ms. A server that polls its term replies within it. */

@@ -1,5 +1,5 @@
 /** Observers of the contract between a replicated state machine and its state machine. */
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import type { MakeRaft, RsmHost, StateMachine } from '../../raft/index.ts';
 import { pack } from '../../sim/index.ts';
 import { excerptsAtDifference } from './quotes.ts';

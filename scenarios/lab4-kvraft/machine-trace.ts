@@ -1,15 +1,15 @@
 /** Tells a trace what a state machine has applied or restored, and what that did to its keys. */
 import type { KvView } from '../../kvsrv/index.ts';
 import type { World } from '../../sim/index.ts';
-import { subjectOfRecords } from '../../framework/harness/judge/subject.ts';
-import { sum } from '../../framework/harness/sum.ts';
+import { subjectOfRecords } from '../../framework/definitions/judge/subject.ts';
+import { sum } from '../../framework/common/sum.ts';
 import {
   isUnchanged,
   traceLayerCall,
   tryView,
   viewOf,
   type ViewedItem,
-} from '../../framework/harness/record/layer-call.ts';
+} from '../../framework/definitions/recording/layer-call.ts';
 
 /** The view of a shard may leave out the values. */
 type Entry = { readonly value?: string; readonly version: number };

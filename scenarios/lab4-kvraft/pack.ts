@@ -1,8 +1,8 @@
-import { definePack } from '../../framework/harness/pack/define-pack.ts';
-import type { Pack } from '../../framework/harness/pack/pack.ts';
+import { definePack } from '../../framework/pack/define-pack.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
 import { RAFT_NAMES } from '../../raft/checking/rpc-names.ts';
 import { RAFT_LAYER, SERVICE_ON_RAFT } from '../lab3-raft/reference-layer.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { rsmAnyRaft, rsmAnySnapshot } from './any-raft/any-raft.ts';
 import { kvRaftGrowth } from './scripted/growth.ts';
 import { kvStuckLeader } from './scripted/stuck-leader.ts';

@@ -3,8 +3,8 @@ import { z } from 'zod';
 import type { ReplicatedKvLayers } from '../../kvsrv/index.ts';
 import { makeRaft } from '../../raft/index.ts';
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { addKvServers, replicatedKvLayers, type KvReplicas } from './cluster.ts';
 

@@ -6,10 +6,10 @@ import {
   type RsmLayers,
   type SubmitResult,
 } from '../../raft/index.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { Counter, type CounterRequest } from './counter.ts';
 import { type Booted, Replicas } from './replicas.ts';
-import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
+import { checkedResult } from '../../framework/definitions/judge/checked-result.ts';
 
 /** The reference implementation of Raft and of the replicated state machine (4A). */
 export const rsmLayers: RaftLayers & RsmLayers = { makeRaft, makeRsm };

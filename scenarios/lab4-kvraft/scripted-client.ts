@@ -1,6 +1,6 @@
 import type { KvClerk, ReplicatedKvLayers, Version } from '../../kvsrv/index.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { ScriptedNode } from '../../framework/harness/workload/scripted-node.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { ScriptedNode } from '../../framework/authoring/workload/scripted-node.ts';
 import { addRecordedClerk } from './cluster.ts';
 
 /** A client whose operations are issued one at a time by a test script. */

@@ -10,8 +10,8 @@ import {
 } from '../../raft/index.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import { Target } from '../../framework/harness/load/node-target.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import { Target } from '../../framework/loader/load/node-target.ts';
 
 test('the key table is cleared by a restart, but not by reading a snapshot', async () => {
   const overrides = { params: { chaosMs: 500, operations: 40 }, faults: [] };

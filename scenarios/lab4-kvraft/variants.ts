@@ -1,4 +1,4 @@
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { deposedServer, type LabCluster, shortWindows, STEADY_LOAD } from '../standard-variants.ts';
 import { serverIds } from '../lab3-raft/cluster.ts';
 import type { ChaosParams } from './chaos/chaos-plan.ts';

@@ -5,7 +5,7 @@ import { closedGroup } from '../../shardkv/testing/closed-group.ts';
 import type { MakeRsm, RsmHost, StateMachine } from '../../raft/index.ts';
 import type { Env, Problem } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { Acknowledged } from './acknowledged-puts.ts';
 import { Ownership } from './ownership.ts';

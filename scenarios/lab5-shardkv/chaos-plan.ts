@@ -1,16 +1,16 @@
 import type { AimedFaults, Kinds, Random } from '../../sim/index.ts';
-import { drawChaos, drawWorld } from '../../framework/harness/define/chaos.ts';
-import type { Phases } from '../../framework/harness/define/phases.ts';
-import type { ClientPlan, Decisions, Intent } from '../../framework/harness/define/plan.ts';
-import type { DrawStream } from '../../framework/harness/define/scenario.ts';
-import { drawClients, drawPatience } from '../../framework/harness/workload/clients.ts';
+import { drawChaos, drawWorld } from '../../framework/definitions/define/chaos.ts';
+import type { Phases } from '../../framework/definitions/define/phases.ts';
+import type { ClientPlan, Decisions, Intent } from '../../framework/definitions/define/plan.ts';
+import type { DrawStream } from '../../framework/definitions/define/scenario.ts';
+import { drawClients, drawPatience } from '../../framework/definitions/define/clients.ts';
 import {
   busyAround,
   drawIsSteady,
   LEAD_MS,
   type LoadParams,
-} from '../../framework/harness/workload/follow-faults.ts';
-import { drawKvOperations } from '../../framework/harness/workload/versioned-kv.ts';
+} from '../../framework/definitions/define/follow-faults.ts';
+import { drawKvOperations } from '../../framework/authoring/workload/versioned-kv.ts';
 import { DISKS, drawSlowDisks, type StorageParams } from '../lab3-raft/chaos/chaos-plan.ts';
 import { PROFILES } from '../lab4-kvraft/chaos/chaos-plan.ts';
 import { STORE_SERVER } from './cluster.ts';

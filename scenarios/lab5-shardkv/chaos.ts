@@ -1,17 +1,21 @@
 import { z } from 'zod';
 import { shardOf } from '../../shardkv/index.ts';
-import { phaseFields, settableMs, throughPhases } from '../../framework/harness/define/phases.ts';
-import { DEPOSITIONS } from '../../framework/harness/define/plan.ts';
-import { oneRunIn, withFault } from '../../framework/harness/judge/probes.ts';
+import {
+  phaseFields,
+  settableMs,
+  throughPhases,
+} from '../../framework/definitions/define/phases.ts';
+import { DEPOSITIONS } from '../../framework/definitions/define/plan.ts';
+import { oneRunIn, withFault } from '../../framework/definitions/judge/probes.ts';
 import {
   defineScenario,
   type Scenario,
   type Selector,
-} from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { loadField } from '../../framework/harness/workload/follow-faults.ts';
-import { keysOf } from '../../framework/harness/workload/keyed.ts';
-import { addKvClient, readsField } from '../../framework/harness/workload/versioned-kv.ts';
+} from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { loadField } from '../../framework/definitions/define/follow-faults.ts';
+import { keysOf } from '../../framework/authoring/workload/keyed.ts';
+import { addKvClient, readsField } from '../../framework/authoring/workload/versioned-kv.ts';
 import { chaosIsLinearizable } from '../lab4-kvraft/chaos/chaos-check.ts';
 import {
   brokenStoreAssumptions,
@@ -34,11 +38,11 @@ import {
   MAX_CLIENTS,
   MAX_OPERATIONS,
   MAX_SERVERS,
-} from '../../framework/harness/define/experiment-support.ts';
+} from '../../framework/definitions/define/experiment-support.ts';
 import { shardCluster } from './declaration.ts';
 import { serviceFields } from '../lab4-kvraft/service-fields.ts';
 import { shardExperiment } from './experiment.ts';
-import { turningOff } from '../../framework/harness/define/check-switches.ts';
+import { turningOff } from '../../framework/definitions/define/check-switches.ts';
 
 /** Id of the node that stores the first configuration. */
 const ADMIN = 'admin';

@@ -6,7 +6,7 @@ import {
   type OwnedShard,
   type RunSpec,
   type ShardOwners,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { shardOf, SHARDS, type Gid, type ShardView } from '../../shardkv/index.ts';
 import {
   clientLook,

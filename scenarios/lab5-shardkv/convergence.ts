@@ -1,5 +1,5 @@
 import type { ShardConfig } from '../../shardkv/index.ts';
-import { keysOf, readBack } from '../../framework/harness/workload/keyed.ts';
+import { keysOf, readBack } from '../../framework/authoring/workload/keyed.ts';
 import type { ShardCluster } from './cluster.ts';
 import type { Changes } from './random-ctrler.ts';
 import { isCtrler } from './chaos-plan.ts';

@@ -1,4 +1,4 @@
-import { hasCourseRules } from '../../framework/harness/define/params.ts';
+import { hasCourseRules } from '../../framework/definitions/define/params.ts';
 import { type Gid, gidsOf } from '../../shardkv/index.ts';
 import type { Attempt } from './cluster.ts';
 import { type ScriptedClient, ScriptedCtrler, type ScriptRun } from './scripted.ts';

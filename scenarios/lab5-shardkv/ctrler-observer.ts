@@ -1,5 +1,5 @@
-import { tracedCall } from '../../framework/harness/record/layer-call.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import { tracedCall } from '../../framework/definitions/recording/layer-call.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import {
   type ConfigNum,
   type CtrlerRequestListener,
@@ -9,8 +9,8 @@ import {
   type ShardConfig,
   type ShardCtrler,
 } from '../../shardkv/index.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
-import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
+import { valueText } from '../../framework/common/value-text.ts';
+import { forwardMethods } from '../../framework/authoring/workload/forward-methods.ts';
 
 type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'skipCheck' | 'world'>;
 

@@ -1,5 +1,5 @@
 import type { GroupClerk } from '../../shardkv/index.ts';
-import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
+import { forwardMethods } from '../../framework/authoring/workload/forward-methods.ts';
 
 /** The three steps of a shard move. For each step, a controller sends one request to a group. */
 export const steps = ['freezing', 'installing', 'deleting'] as const;

@@ -1,6 +1,6 @@
 /** Declares the cluster of lab 5, for its chaos scenarios and for `withCluster`. */
-import type { ClusterDeclaration, NodeSets } from '../../framework/harness/define/cluster.ts';
-import { fleet } from '../../framework/harness/define/fleet.ts';
+import type { ClusterDeclaration, NodeSets } from '../../framework/definitions/define/cluster.ts';
+import { fleet } from '../../framework/definitions/define/fleet.ts';
 import { isClient, LIMITS_MS, mayWait, toleranceOf } from '../clusters.ts';
 import { serverIds } from '../lab3-raft/cluster.ts';
 import { slowdownOf } from '../lab3-raft/timing.ts';

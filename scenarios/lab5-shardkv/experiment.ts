@@ -2,12 +2,12 @@
 import type {
   ExperimentSupport,
   NamedChange,
-} from '../../framework/harness/define/experiment-support.ts';
-import type { ClientPlan, Intent } from '../../framework/harness/define/plan.ts';
+} from '../../framework/definitions/define/experiment-support.ts';
+import type { ClientPlan, Intent } from '../../framework/definitions/define/plan.ts';
 import { spreadOver } from '../../framework/harness/experiment/load.ts';
-import { groupBy } from '../../framework/harness/group-by.ts';
-import { fleet } from '../../framework/harness/define/fleet.ts';
-import { isReader } from '../../framework/harness/workload/versioned-kv.ts';
+import { groupBy } from '../../framework/common/group-by.ts';
+import { fleet } from '../../framework/definitions/define/fleet.ts';
+import { isReader } from '../../framework/authoring/workload/versioned-kv.ts';
 import { shardOf } from '../../shardkv/index.ts';
 import type { Random } from '../../sim/index.ts';
 import {

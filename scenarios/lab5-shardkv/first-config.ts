@@ -1,8 +1,8 @@
 import type { KvClerk } from '../../kvsrv/index.ts';
 import type { ShardCtrler } from '../../shardkv/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
-import { wrapOperations } from '../../framework/harness/define/kv-operations.ts';
+import { forwardMethods } from '../../framework/authoring/workload/forward-methods.ts';
+import { wrapOperations } from '../../framework/definitions/define/kv-operations.ts';
 
 const POLL_MS = 5;
 

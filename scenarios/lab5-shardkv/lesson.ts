@@ -1,4 +1,4 @@
-import type { ClusterState, Lesson, Move, RunSpec } from '../../framework/harness/index.ts';
+import type { ClusterState, Lesson, Move, RunSpec } from '../../framework/authoring/index.ts';
 import type { PutReply } from '../../kvsrv/index.ts';
 import { groupJoins } from './cluster-view.ts';
 

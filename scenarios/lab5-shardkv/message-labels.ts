@@ -1,4 +1,4 @@
-import type { MessagesView, MessageLabel, Sent } from '../../framework/harness/pack/view.ts';
+import type { MessagesView, MessageLabel, Sent } from '../../framework/pack/view.ts';
 import type {
   DeleteArgs,
   DeleteReply,

@@ -5,11 +5,11 @@
  */
 import { describe, expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
-import type { Implementation } from '../../framework/harness/define/implementation.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import type { Implementation } from '../../framework/definitions/define/implementation.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { userModules } from '../node-catalogue.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
-import { loadUserCode } from '../../framework/harness/user-code/node-user-code.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
+import { loadUserCode } from '../../framework/loader/user-code/node-user-code.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 
 const registry = new Registry(packs);

@@ -6,7 +6,7 @@ import {
   type ShardLayers,
 } from '../../shardkv/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { packs } from '../catalogue.ts';
 

@@ -1,4 +1,4 @@
-import { hasCourseRules } from '../../framework/harness/define/params.ts';
+import { hasCourseRules } from '../../framework/definitions/define/params.ts';
 import { type Gid, joined, left, ownerOf, type ShardConfig } from '../../shardkv/index.ts';
 import { FIRST_GID } from './cluster.ts';
 import { checkWithout } from './group-down.ts';

@@ -1,5 +1,5 @@
 import type { Gid } from '../../shardkv/index.ts';
-import { hasCourseRules } from '../../framework/harness/define/params.ts';
+import { hasCourseRules } from '../../framework/definitions/define/params.ts';
 import { FIRST_GID } from './cluster.ts';
 import { addGroup, begin, type ScriptedTest, type ScriptRun, TEST_MS } from './scripted.ts';
 import { cutOffInAChange } from './partitioned-ctrler.ts';

@@ -2,10 +2,10 @@ import type { Version } from '../../kvsrv/index.ts';
 import { synchronous } from '../../raft/factory.ts';
 import type { MakeRsm, StateMachine } from '../../raft/index.ts';
 import type { Gid, GroupView, ShardView } from '../../shardkv/index.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { CHECKED_FIELDS } from '../../framework/harness/define/revealed.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { CHECKED_FIELDS } from '../../framework/definitions/define/revealed.ts';
 import { type Acknowledged, isStored } from './acknowledged-puts.ts';
-import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
+import { forwardMethods } from '../../framework/authoring/workload/forward-methods.ts';
 
 type Judge = Pick<
   Tester<unknown, unknown>,

@@ -1,6 +1,6 @@
 import { type Gid, gidsOf, joined, left, type ShardConfig } from '../../shardkv/index.ts';
-import { hasCourseRules } from '../../framework/harness/define/params.ts';
-import { Traffic } from '../../framework/harness/system/traffic.ts';
+import { hasCourseRules } from '../../framework/definitions/define/params.ts';
+import { Traffic } from '../../framework/authoring/system/traffic.ts';
 import { FIRST_GID } from './cluster.ts';
 import {
   addGroup,

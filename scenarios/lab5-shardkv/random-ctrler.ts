@@ -10,10 +10,10 @@ import {
   type ShardConfig,
 } from '../../shardkv/index.ts';
 import type { Env, Machine } from '../../sim/index.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { type Attempt, FIRST_GID, type ShardCluster } from './cluster.ts';
 import { StepsUnderWay } from './ctrler-steps.ts';
-import { jsonText, valueText } from '../../framework/harness/value-text.ts';
+import { jsonText, valueText } from '../../framework/common/value-text.ts';
 
 /** A configuration change, as stored in a plan. */
 export type Change = {

@@ -1,22 +1,22 @@
 import { z } from 'zod';
 import { joined } from '../../shardkv/index.ts';
 import type { Env, Random } from '../../sim/index.ts';
-import { settableMs } from '../../framework/harness/define/phases.ts';
-import type { ClientPlan, Intent } from '../../framework/harness/define/plan.ts';
+import { settableMs } from '../../framework/definitions/define/phases.ts';
+import type { ClientPlan, Intent } from '../../framework/definitions/define/plan.ts';
 import {
   defineScenario,
   type DrawStream,
   type Scenario,
-} from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { drawClients } from '../../framework/harness/workload/clients.ts';
-import { runKeyed } from '../../framework/harness/workload/keyed.ts';
+} from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { drawClients } from '../../framework/definitions/define/clients.ts';
+import { runKeyed } from '../../framework/authoring/workload/keyed.ts';
 import {
   drawKvOperations,
   kvOperationsOf,
   kvIntent,
-} from '../../framework/harness/workload/versioned-kv.ts';
-import { oneRunIn } from '../../framework/harness/judge/probes.ts';
+} from '../../framework/authoring/workload/versioned-kv.ts';
+import { oneRunIn } from '../../framework/definitions/judge/probes.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
 import { waitForConvergence } from './convergence.ts';
 import { isCtrler } from './chaos-plan.ts';

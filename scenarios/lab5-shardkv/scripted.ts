@@ -11,11 +11,15 @@ import {
   type ShardConfig,
   type ShardCtrler,
 } from '../../shardkv/index.ts';
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { viewField, hasCourseRules, rulesField } from '../../framework/harness/define/params.ts';
-import { ScriptedNode } from '../../framework/harness/workload/scripted-node.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import {
+  viewField,
+  hasCourseRules,
+  rulesField,
+} from '../../framework/definitions/define/params.ts';
+import { ScriptedNode } from '../../framework/authoring/workload/scripted-node.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
 import {
   type Attempt,
@@ -26,8 +30,8 @@ import {
   STORES,
 } from './cluster.ts';
 import { speedTestNetwork, stricter } from '../stricter.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
-import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
+import { valueText } from '../../framework/common/value-text.ts';
+import { checkedResult } from '../../framework/definitions/judge/checked-result.ts';
 import { countReconfiguration } from './shard-moves.ts';
 import { raftFields } from '../lab3-raft/settings.ts';
 import { brokenFixedTiming } from '../lab3-raft/timing.ts';

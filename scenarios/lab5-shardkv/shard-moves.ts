@@ -5,8 +5,8 @@ import {
   type GroupClerk,
   type ShardConfig,
 } from '../../shardkv/index.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { forwardMethods } from '../../framework/authoring/workload/forward-methods.ts';
 
 /** Counts a script's successful change. JSON results also keep the earlier name of the counter. */
 export function countReconfiguration(t: Pick<Tester<unknown, unknown>, 'count'>): void {

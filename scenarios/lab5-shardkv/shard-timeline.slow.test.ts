@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { ShardView } from '../../shardkv/index.ts';
 import { packs } from '../catalogue.ts';
-import type { JsonObject } from '../../framework/harness/define/plan.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import type { Span } from '../../framework/harness/define/span.ts';
+import type { JsonObject } from '../../framework/definitions/define/plan.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import type { Span } from '../../framework/definitions/define/span.ts';
 import { timelineText } from '../../framework/report/text/timeline.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';

@@ -1,6 +1,6 @@
 import type { Gid, ShardView } from '../../shardkv/index.ts';
-import type { Span } from '../../framework/harness/define/span.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Span } from '../../framework/definitions/define/span.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 
 type SpanRecorder = Pick<Tester<unknown, unknown>, 'beginSpan'>;
 

@@ -1,4 +1,4 @@
-import type { TestRow, UngradedTests } from '../../framework/harness/pack/test-table.ts';
+import type { TestRow, UngradedTests } from '../../framework/pack/test-table.ts';
 
 /**
  * The tests that grade lab 5, starting with the course's. The course added concurrent controllers

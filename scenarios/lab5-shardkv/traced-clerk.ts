@@ -1,5 +1,5 @@
-import type { Tester } from '../../framework/harness/define/tester.ts';
-import { tracedResult } from '../../framework/harness/record/layer-call.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { tracedResult } from '../../framework/definitions/recording/layer-call.ts';
 import type { Gid, GroupClerk } from '../../shardkv/index.ts';
 
 const METHODS = ['get', 'put', 'freezeShard', 'installShard', 'deleteShard'] as const;

@@ -1,4 +1,4 @@
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { deposedServer, type LabCluster, shortWindows, STEADY_LOAD } from '../standard-variants.ts';
 import { type ChaosParams, isCtrler, serversByGroup } from './chaos-plan.ts';
 import { shardChaos } from './chaos.ts';

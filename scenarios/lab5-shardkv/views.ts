@@ -1,4 +1,4 @@
-import type { View } from '../../framework/harness/pack/view.ts';
+import type { View } from '../../framework/pack/view.ts';
 import { kvWords } from '../lab2-kv/message-labels.ts';
 import { raftViews } from '../lab3-raft/views.ts';
 import { shardCluster } from './cluster-view.ts';

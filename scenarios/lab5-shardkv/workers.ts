@@ -1,5 +1,5 @@
 import type { Version } from '../../kvsrv/index.ts';
-import { hasCourseRules } from '../../framework/harness/define/params.ts';
+import { hasCourseRules } from '../../framework/definitions/define/params.ts';
 import { shardOf } from '../../shardkv/index.ts';
 import { keys, type ScriptRun } from './scripted.ts';
 

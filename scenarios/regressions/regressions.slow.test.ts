@@ -8,11 +8,14 @@ import { describe, expect, test } from 'vitest';
 import { falseLines } from '../../framework/explain/testing/false-lines.ts';
 import { hiddenSteps } from '../../framework/explain/testing/hidden-steps.ts';
 import { packs } from '../catalogue.ts';
-import { parseRegression, type Regression } from '../../framework/harness/files/regression-file.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import {
+  parseRegression,
+  type Regression,
+} from '../../framework/definitions/files/regression-file.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { userModules } from '../node-catalogue.ts';
-import { Target } from '../../framework/harness/load/node-target.ts';
-import type { Plan } from '../../framework/harness/define/plan.ts';
+import { Target } from '../../framework/loader/load/node-target.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
 import { isReadable } from '../testing/readable-plan.ts';
 
 const registry = new Registry(packs);

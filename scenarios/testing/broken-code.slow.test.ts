@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { makeLock } from '../../kvsrv/index.ts';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { findDiscrepancies, type BrokenCase } from './broken-code.ts';
 
 const registry = new Registry(packs);

@@ -2,14 +2,14 @@
  * Runs tests of the form "this broken code fails this check in this scenario, and the correct code
  * passes the same plan". The tests of the labs' assertions and of the systems' examples use it.
  */
-import { CheckTable } from '../../framework/harness/define/check-table.ts';
-import type { Implementation } from '../../framework/harness/define/implementation.ts';
-import type { JsonObject, Plan } from '../../framework/harness/define/plan.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
-import type { ViolationClass } from '../../framework/harness/judge/verdict.ts';
+import { CheckTable } from '../../framework/definitions/define/check-table.ts';
+import type { Implementation } from '../../framework/definitions/define/implementation.ts';
+import type { JsonObject, Plan } from '../../framework/definitions/define/plan.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
+import type { ViolationClass } from '../../framework/definitions/define/verdict.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
-import { storedCheckName } from '../../framework/harness/judge/stored-check-names.ts';
+import { storedCheckName } from '../../framework/definitions/define/stored-check-names.ts';
 
 /** Deliberately broken code, and the runs in which to look for its failure. */
 export interface BrokenCode<Layers extends object = object> {

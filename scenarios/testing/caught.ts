@@ -1,7 +1,7 @@
 /** Opens the built-in scenarios and their known bugs for tests. */
-import type { JsonObject } from '../../framework/harness/define/plan.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import { Target } from '../../framework/harness/load/node-target.ts';
+import type { JsonObject } from '../../framework/definitions/define/plan.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import { Target } from '../../framework/loader/load/node-target.ts';
 import { packs } from '../catalogue.ts';
 import { userModules } from '../node-catalogue.ts';
 

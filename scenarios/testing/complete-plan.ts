@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import { parsePlan } from '../../framework/harness/files/plan-file.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import { parsePlan } from '../../framework/definitions/files/plan-file.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { runPlan } from '../../framework/harness/run/run-plan.ts';

@@ -1,9 +1,9 @@
 /** Runs a scenario with one result of the code under test replaced. */
 import { vi } from 'vitest';
-import { History } from '../../framework/harness/define/history.ts';
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { History } from '../../framework/definitions/define/history.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { runPlan } from '../../framework/harness/run/run-plan.ts';
 import { isRecord } from '../../porcupine-ts/model/shape.ts';

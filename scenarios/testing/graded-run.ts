@@ -1,8 +1,8 @@
-import type { Implementation } from '../../framework/harness/define/implementation.ts';
-import type { JsonObject } from '../../framework/harness/define/plan.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import type { Implementation } from '../../framework/definitions/define/implementation.ts';
+import type { JsonObject } from '../../framework/definitions/define/plan.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { gradedTests, type GradedTest } from '../../tools/grade/grading.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { packs } from '../catalogue.ts';
 import { courseLayers } from '../lab-components.ts';

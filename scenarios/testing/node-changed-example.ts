@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { type Implementation, withBug } from '../../framework/harness/define/implementation.ts';
-import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
-import type { Pack } from '../../framework/harness/pack/pack.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
-import { loadUserCode } from '../../framework/harness/user-code/node-user-code.ts';
+import { type Implementation, withBug } from '../../framework/definitions/define/implementation.ts';
+import type { KnownBug } from '../../framework/definitions/define/known-bug.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
+import { loadUserCode } from '../../framework/loader/user-code/node-user-code.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { userModules } from '../node-catalogue.ts';
 import { type Change, withChanges } from '../source-changes.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import type { CodeUnderTest } from '../../tools/testing/node-code-under-test.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 

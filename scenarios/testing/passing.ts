@@ -1,11 +1,11 @@
 /** Test helpers that run a lab scenario on a few seeds and check its results and activity. */
 import { expect } from 'vitest';
-import type { JsonObject } from '../../framework/harness/define/plan.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { JsonObject } from '../../framework/definitions/define/plan.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
-import { Target } from '../../framework/harness/load/node-target.ts';
+import { Target } from '../../framework/loader/load/node-target.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
-import { sum } from '../../framework/harness/sum.ts';
+import { sum } from '../../framework/common/sum.ts';
 import { summarise } from '../../framework/harness/sweep/tally.ts';
 import { runReference } from './broken-code.ts';
 import { userModules } from '../node-catalogue.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import type { KnownBug } from '../../framework/definitions/define/known-bug.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { packs } from '../catalogue.ts';
 import { proveBug } from './prove-bug.ts';
 

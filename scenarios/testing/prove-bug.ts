@@ -1,8 +1,8 @@
 import type { TracedFailure } from '../../framework/explain/timeline/timeline.ts';
 import { Trace } from '../../sim/index.ts';
-import type { Pack } from '../../framework/harness/pack/pack.ts';
-import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
+import type { KnownBug } from '../../framework/definitions/define/known-bug.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { loadCode } from '../../tools/testing/node-loader.ts';
 import { SeedsFailed } from '../../tools/testing/over-seeds.ts';
 import { runUnchecked } from '../../tools/testing/run-scenario.ts';

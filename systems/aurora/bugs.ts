@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import type { RedoRecord } from './contract.ts';
 import { Recovery } from './recovery.ts';
 import type { AuroraLayers } from './reference.ts';

@@ -1,4 +1,4 @@
-import type { Challenge, ClusterState } from '../../framework/harness/index.ts';
+import type { Challenge, ClusterState } from '../../framework/authoring/index.ts';
 import { deposit, run } from './lesson-runs.ts';
 import type { Change } from './storage.ts';
 

@@ -3,7 +3,7 @@
  * Gossip repairs only one node per term, so the segments keep their differences. Each recovery
  * hears first from the nodes that the sequence chooses.
  */
-import { FaultSwitch, nthMessage, type Tester } from '../../framework/harness/index.ts';
+import { FaultSwitch, nthMessage, type Tester } from '../../framework/authoring/index.ts';
 import type { Random } from '../../sim/index.ts';
 import type { Volume } from './contract.ts';
 import { WRITERS } from './reference.ts';

@@ -4,7 +4,7 @@ import {
   type Figure,
   type Scenario,
   type Tester,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { AuroraEvent } from './contract.ts';
 import { answerPings } from './contact.ts';
 import { CONTROL, serveControlPlane, serveInstance } from './instance.ts';

@@ -1,4 +1,4 @@
-import type { EventInvariant, EventSource, Tester } from '../../framework/harness/index.ts';
+import type { EventInvariant, EventSource, Tester } from '../../framework/authoring/index.ts';
 import type { AuroraEvent } from './contract.ts';
 import { volumeOf } from './reference.ts';
 

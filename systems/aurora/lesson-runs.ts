@@ -1,5 +1,5 @@
 /** The run and the moves that the lesson on quorums and its challenge share. */
-import type { Move, RunSpec } from '../../framework/harness/index.ts';
+import type { Move, RunSpec } from '../../framework/authoring/index.ts';
 
 const DEPOSIT = { op: 'write', steps: [{ key: 'k0', add: 50 }], thinkMs: 0 };
 

@@ -4,7 +4,7 @@ import {
   type Move,
   type Slider,
   multipleChoice,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { challenge } from './challenge.ts';
 import { crash, deposit, run } from './lesson-runs.ts';
 

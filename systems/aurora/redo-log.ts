@@ -1,11 +1,11 @@
 /** Checks from outside that the writer keeps a redo log, and that recovery truncates that log. */
-import { fleet, type Hint, Traffic } from '../../framework/harness/index.ts';
+import { fleet, type Hint, Traffic } from '../../framework/authoring/index.ts';
 import type { Truncation } from './contract.ts';
 import { recoveryCompletesLog } from './invariants.ts';
 import { volumeOf, WRITERS } from './reference.ts';
 import type { AuroraScenario } from './scenarios.ts';
 import { type AuroraTester, transact } from './smart-storage.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
+import { valueText } from '../../framework/common/value-text.ts';
 
 const CHANGES_CHECK = 'a commit logs its changes, and not the whole database';
 const TRUNCATION_CHECK = 'a new writer truncates the log before it commits';

@@ -1,5 +1,5 @@
 /** Checks that the read replica follows the writer's log, and does not merely stay consistent. */
-import { fleet, type Hint, Traffic } from '../../framework/harness/index.ts';
+import { fleet, type Hint, Traffic } from '../../framework/authoring/index.ts';
 import { REPLICAS, WRITERS } from './reference.ts';
 import type { AuroraScenario } from './scenarios.ts';
 import { transact } from './smart-storage.ts';

@@ -15,8 +15,8 @@ import {
   type Transaction,
   transactionsAreSerializable,
   transfer,
-} from '../../framework/harness/index.ts';
-import { oneRunIn } from '../../framework/harness/judge/probes.ts';
+} from '../../framework/authoring/index.ts';
+import { oneRunIn } from '../../framework/definitions/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import type { AuroraEvent } from './contract.ts';
 import { runFailovers } from './failovers.ts';
@@ -29,7 +29,7 @@ import {
   vdlNeverFalls,
 } from './invariants.ts';
 import { type AuroraLayers, makeClient, REPLICAS, volumeOf, WRITERS, zoneOf } from './reference.ts';
-import { withAllBalances } from '../../framework/harness/workload/transactions.ts';
+import { withAllBalances } from '../../framework/authoring/workload/transactions.ts';
 
 type AuroraParams = SystemParams<{ readonly groups: number; readonly leaseMs: number }, ClientLoad>;
 export type AuroraScenario = SystemScenario<

@@ -5,7 +5,7 @@ import {
   type Hint,
   type Step,
   Traffic,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { INITIAL_BALANCE, pageOf, type RedoRecord, type Volume } from './contract.ts';
 import { makeClient, REPLICAS, volumeOf, WRITERS } from './reference.ts';
 import type { AuroraScenario } from './scenarios.ts';

@@ -9,7 +9,7 @@ import {
   type Pack,
   refuseLong,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { boundedDrift, maxRenewalMs } from '../parts/lease.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
@@ -40,7 +40,7 @@ import {
 import { QUORUM_CHECK, scenarios } from './scenarios.ts';
 import { SINGLE_READ_CHECK, smartStorage, smartStorageHints } from './smart-storage.ts';
 import { views } from './view.ts';
-import { withAllBalances } from '../../framework/harness/workload/transactions.ts';
+import { withAllBalances } from '../../framework/authoring/workload/transactions.ts';
 
 /** Returns the storage nodes of each availability zone, by names such as `zoneA`. */
 function zonesOf(nodes: readonly string[]): Record<string, string[]> {

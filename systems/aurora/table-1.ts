@@ -1,6 +1,6 @@
 /** Counts the network I/Os per transaction under the load of Table 1 of the paper (§3.2). */
 import { z } from 'zod';
-import { defineScenario, type Figure, type Scenario } from '../../framework/harness/index.ts';
+import { defineScenario, type Figure, type Scenario } from '../../framework/authoring/index.ts';
 import type { AuroraWriter } from './contract.ts';
 import { auroraLayers, peersOf, volumeOf } from './reference.ts';
 

@@ -7,7 +7,7 @@ import {
   type MessagesView,
   type PackView,
   transfer,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { RedoRecord, Segment, Truncation } from './contract.ts';
 import { zoneOf } from './reference.ts';
 import { isAnnulled } from './segment-log.ts';

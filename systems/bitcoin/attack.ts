@@ -9,7 +9,7 @@ import {
   type FigurePoint,
   runsReference,
   type Scenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { Block, Transaction } from './contract.ts';
 import { DishonestMiner } from './dishonest-miner.ts';

@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import { BlockTree, type Link } from './block-tree.ts';
 import type { CoinLookup } from './coin-set.ts';
 import type { Block, Transaction } from './contract.ts';

@@ -1,4 +1,4 @@
-import type { Challenge } from '../../framework/harness/index.ts';
+import type { Challenge } from '../../framework/authoring/index.ts';
 import { bestChain, hasRefund } from './view.ts';
 
 export const challenge: Challenge = {

@@ -2,7 +2,7 @@
  * The correctness checks for Bitcoin. They replay the nodes' best chains, and share no code with
  * the ledger of the reference implementation.
  */
-import { fleet, type Tester } from '../../framework/harness/index.ts';
+import { fleet, type Tester } from '../../framework/authoring/index.ts';
 import { ChainReplay } from './chain-replay.ts';
 import { type BitcoinNode, type Block, GENESIS } from './contract.ts';
 import { BitcoinNetwork, genesisOf } from './network.ts';

@@ -11,7 +11,7 @@ import {
   type FigureCurve,
   type FigurePoint,
   type Scenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Random } from '../../sim/index.ts';
 import type { BitcoinRules } from './ledger.ts';
 import { bitcoinLayers } from './reference.ts';

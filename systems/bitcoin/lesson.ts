@@ -4,7 +4,7 @@ import {
   type RunSpec,
   type Slider,
   multipleChoice,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { challenge } from './challenge.ts';
 import { bestChain, hasRefund } from './view.ts';
 

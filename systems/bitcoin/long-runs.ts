@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../framework/harness/define/plan.ts';
+import type { JsonObject } from '../../framework/definitions/define/plan.ts';
 import { MAX_TIME_MS } from '../../framework/harness/experiment/amounts.ts';
 
 /** A node validates its whole chain after each restart, so a run's cost is quadratic in this. */

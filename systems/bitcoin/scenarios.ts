@@ -6,7 +6,7 @@ import {
   type Intent,
   type SystemScenario,
   type Tester,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { BlockGenerator, type Branch, DEFECTS, NO_WORK } from './block-generator.ts';
 import type { BitcoinObserver } from './checks.ts';
@@ -14,7 +14,7 @@ import type { Block } from './contract.ts';
 import { CHEATS } from './dishonest-miner.ts';
 import type { BitcoinLayers } from './reference.ts';
 import { type BitcoinParams, homeWorkload, Wallet } from './workload.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
+import { valueText } from '../../framework/common/value-text.ts';
 
 export type BitcoinScenario = SystemScenario<BitcoinParams, BitcoinLayers, BitcoinObserver>;
 

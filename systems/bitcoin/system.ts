@@ -7,8 +7,8 @@ import {
   type Pack,
   settableMs,
   type SystemEvent,
-} from '../../framework/harness/index.ts';
-import { isTimedClient } from '../../framework/harness/workload/follow-faults.ts';
+} from '../../framework/authoring/index.ts';
+import { isTimedClient } from '../../framework/definitions/define/follow-faults.ts';
 import { type Env, LaterReply } from '../../sim/index.ts';
 import { attack, attackFigure } from './attack.ts';
 import { bugs } from './bugs.ts';

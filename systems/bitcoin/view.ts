@@ -7,7 +7,7 @@ import {
   type MessagesView,
   type PackView,
   type TreeItem,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { type Block, GENESIS, type Transaction } from './contract.ts';
 
 interface ShownNode {

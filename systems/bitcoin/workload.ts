@@ -11,13 +11,13 @@ import {
   type Workload,
   workFields,
   remainingIntents,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { BitcoinObserver } from './checks.ts';
 import type { Transaction } from './contract.ts';
 import { CHEATS } from './dishonest-miner.ts';
 import { COIN } from './network.ts';
-import { sleepUntil, startField } from '../../framework/harness/workload/follow-faults.ts';
+import { sleepUntil, startField } from '../../framework/definitions/define/follow-faults.ts';
 
 export type BitcoinParams = SystemParams<
   Readonly<

@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import { FollowingNode } from './name-node.ts';
 import type { BlockstackLayers } from './reference.ts';
 

@@ -1,4 +1,4 @@
-import type { Challenge } from '../../framework/harness/index.ts';
+import type { Challenge } from '../../framework/authoring/index.ts';
 import type { Transaction } from '../bitcoin/contract.ts';
 import type { Operation } from './contract.ts';
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Figure } from '../../framework/harness/index.ts';
+import type { Figure } from '../../framework/authoring/index.ts';
 import type { Level } from './contract.ts';
 import type { BlockstackScenario } from './scenarios.ts';
 import { VirtualChain } from './virtual-chain.ts';

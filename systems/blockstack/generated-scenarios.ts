@@ -1,13 +1,13 @@
 /**
  * Scenarios that test name nodes and thin clients on generated chains, without waiting for miners.
  */
-import type { Tester } from '../../framework/harness/index.ts';
+import type { Tester } from '../../framework/authoring/index.ts';
 import {
   Falsifier,
   LIE_KINDS,
   type LieKind,
   MALFORMED_KINDS,
-} from '../../framework/harness/system/falsify.ts';
+} from '../../framework/authoring/system/falsify.ts';
 import type { Random } from '../../sim/index.ts';
 import { ChainGenerator, type ExpectedBlock, FULL_LENGTH, nextLevel } from './chain-generator.ts';
 import { CONFIRMATIONS, FIRST_LEVEL, type Level, type Miner, type NameRecord } from './contract.ts';
@@ -16,7 +16,7 @@ import { type BlockstackObserver, describeRecord } from './observer.ts';
 import type { BlockstackLayers } from './reference.ts';
 import type { BlockstackScenario } from './scenarios.ts';
 import type { BlockstackParams } from './workload.ts';
-import { jsonText } from '../../framework/harness/value-text.ts';
+import { jsonText } from '../../framework/common/value-text.ts';
 import { canonicalJson } from '../../sim/network/canonical-json.ts';
 
 type BlockstackTester = Tester<BlockstackParams, BlockstackLayers>;

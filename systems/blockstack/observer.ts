@@ -1,5 +1,5 @@
 /** Holds the simulated cryptography that a run's nodes share, and checks the name nodes' state. */
-import type { Tester } from '../../framework/harness/index.ts';
+import type { Tester } from '../../framework/authoring/index.ts';
 import type { Transaction } from '../bitcoin/contract.ts';
 import { BitcoinNetwork, genesisOf } from '../bitcoin/network.ts';
 import {

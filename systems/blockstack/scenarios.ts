@@ -1,5 +1,5 @@
 /** Blockstack's scenarios, in addition to the standard ones that `defineSystem` generates. */
-import type { ClientPlan, Intent, SystemScenario } from '../../framework/harness/index.ts';
+import type { ClientPlan, Intent, SystemScenario } from '../../framework/authoring/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { CONSENSUS_BLOCKS } from './contract.ts';
 import type { BlockstackObserver } from './observer.ts';

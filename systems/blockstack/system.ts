@@ -5,9 +5,9 @@ import {
   notFrom,
   type Pack,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { ShownBlock } from '../bitcoin/view.ts';
-import { hasAwkwardInputs } from '../../framework/harness/workload/awkward-inputs.ts';
+import { hasAwkwardInputs } from '../../framework/authoring/workload/awkward-inputs.ts';
 import { withBoundedChain } from '../bitcoin/long-runs.ts';
 import { bugs } from './bugs.ts';
 import { CONFIRMATIONS, crashPoints, type Resolver } from './contract.ts';

@@ -2,7 +2,7 @@
  * Blockstack's client: a user who registers a name, changes it, looks up names and verifies past
  * operations.
  */
-import type { Tester } from '../../framework/harness/index.ts';
+import type { Tester } from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import {
   type Action,
@@ -16,7 +16,7 @@ import {
 import type { Progress } from './nodes.ts';
 import type { BlockstackObserver } from './observer.ts';
 import type { LevelLie } from './relay.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
+import { valueText } from '../../framework/common/value-text.ts';
 import { canonicalJson } from '../../sim/network/canonical-json.ts';
 
 /** The name of the check on the results of lookups. */

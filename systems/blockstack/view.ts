@@ -4,7 +4,7 @@ import {
   type MessagesView,
   type PackView,
   type TreeItem,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { GENESIS, type Transaction } from '../bitcoin/contract.ts';
 import type { ShownBlock } from '../bitcoin/view.ts';
 import { isOperation } from './operation-shape.ts';

@@ -8,11 +8,11 @@ import {
   type Workload,
   workFields,
   remainingIntents,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { MINERS, NAME_NODES } from './nodes.ts';
 import { LEVEL_LIES } from './relay.ts';
 import type { User } from './user.ts';
-import { sleepUntil, startField } from '../../framework/harness/workload/follow-faults.ts';
+import { sleepUntil, startField } from '../../framework/definitions/define/follow-faults.ts';
 
 export type BlockstackParams = SystemParams<
   { readonly miners: number; readonly blockMs: number },

@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import { Auditor, Monitor, type Statements } from './auditor.ts';
 import type { Sct, TreeHead } from './contract.ts';
 import type { CtLayers } from './reference.ts';

@@ -1,4 +1,4 @@
-import type { Challenge } from '../../framework/harness/index.ts';
+import type { Challenge } from '../../framework/authoring/index.ts';
 import { forge, lie, run } from './lesson-runs.ts';
 
 export const challenge: Challenge = {

@@ -4,7 +4,7 @@ import {
   type Figure,
   type Scenario,
   type Tester,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { hashLeaf } from './hashes.ts';
 import { MerkleTree } from './merkle.ts';
 import { type CtLayers, ctLayers } from './reference.ts';

@@ -1,5 +1,5 @@
 /** Checks the purpose of Merkle proofs: a browser's traffic does not grow with the log. */
-import { expectBoundedGrowth, Traffic } from '../../framework/harness/index.ts';
+import { expectBoundedGrowth, Traffic } from '../../framework/authoring/index.ts';
 import type { Sct } from './contract.ts';
 import { waitForAuditors } from './invariants.ts';
 import type { CtScenario } from './scenarios.ts';

@@ -1,5 +1,5 @@
 /** The run and the moves that the lesson and its challenge share. */
-import type { Move, RunSpec } from '../../framework/harness/index.ts';
+import type { Move, RunSpec } from '../../framework/authoring/index.ts';
 import type { Lie } from './lying-log.ts';
 
 export const run: RunSpec = {

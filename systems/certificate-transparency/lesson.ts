@@ -5,7 +5,7 @@ import {
   type RunSpec,
   type Slider,
   multipleChoice,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { challenge } from './challenge.ts';
 import { forge, lie, run } from './lesson-runs.ts';
 

@@ -2,8 +2,8 @@
  * The scenarios of the optional part `rfc-6962`: the RFC's rules on times, signatures and partial
  * replies, and browsers that audit the log themselves.
  */
-import { Traffic } from '../../framework/harness/index.ts';
-import { Falsifier } from '../../framework/harness/system/falsify.ts';
+import { Traffic } from '../../framework/authoring/index.ts';
+import { Falsifier } from '../../framework/authoring/system/falsify.ts';
 import { waitForAuditors } from './invariants.ts';
 import { type CtScenario, drawLoneWitness, scripted } from './scenarios.ts';
 import { visitWorkload } from './workload.ts';

@@ -6,7 +6,7 @@ import {
   type Intent,
   type SystemScenario,
   Traffic,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import {
   type CtEvent,

@@ -7,7 +7,7 @@ import {
   type Pack,
   type Plan,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { clockProfileByName, type Env } from '../../sim/index.ts';
 import { bugs } from './bugs.ts';
 import type { AuditorConfig, Certificate, Sct } from './contract.ts';

@@ -1,5 +1,5 @@
 /** The panels that draw the Merkle trees that the log shows to its readers. */
-import type { Panel, Tester, TreeItem } from '../../framework/harness/index.ts';
+import type { Panel, Tester, TreeItem } from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { type Certificate, leafOf } from './contract.ts';
 import { FORGED_KEY, type LyingLog } from './lying-log.ts';

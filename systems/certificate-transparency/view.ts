@@ -3,7 +3,7 @@ import {
   clusterView,
   type MessagesView,
   type PackView,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 
 import type { Statements } from './auditor.ts';
 import type { Certificate, TreeHead } from './contract.ts';

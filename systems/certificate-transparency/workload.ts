@@ -14,11 +14,11 @@ import {
   workFields,
   remainingIntents,
   withSameValue,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { Certificate, Sct } from './contract.ts';
 import { FORGED_KEY, LIES, SPECIAL_LIES } from './lying-log.ts';
-import { sleepUntil, startField } from '../../framework/harness/workload/follow-faults.ts';
+import { sleepUntil, startField } from '../../framework/definitions/define/follow-faults.ts';
 
 export type CtParams = SystemParams<
   Readonly<Record<'browsers' | 'mergeMs' | 'gossipMs' | 'skewMs', number>>,

@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import { firstMember, type Reply, type Request } from '../parts/group-client.ts';
 import { ChainServer, type Update } from './chain.ts';
 import type { ChainLayers } from './reference.ts';

@@ -1,4 +1,8 @@
-import { type Challenge, completedOperations, textRequest } from '../../framework/harness/index.ts';
+import {
+  type Challenge,
+  completedOperations,
+  textRequest,
+} from '../../framework/authoring/index.ts';
 import { append, run } from './lesson-runs.ts';
 
 export const challenge: Challenge = {

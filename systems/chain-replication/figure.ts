@@ -6,13 +6,13 @@ import {
   fleet,
   runsReference,
   type Scenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { busy } from '../parts/busy.ts';
 import { firstMember, GroupClient, type Request } from '../parts/group-client.ts';
 import { GroupWatch } from '../parts/roles.ts';
 import { chainLayers, weakLayers } from './reference.ts';
-import { MAX_OPERATIONS } from '../../framework/harness/define/experiment-support.ts';
+import { MAX_OPERATIONS } from '../../framework/definitions/define/experiment-support.ts';
 
 /** The number of clients, as in §5.1. Each client has one request in progress at a time. */
 const CLIENTS = 25;

@@ -1,5 +1,5 @@
 /** Checks the paper's Update Propagation and Inprocess Requests invariants (§3). */
-import type { EventInvariant, EventSource } from '../../framework/harness/index.ts';
+import type { EventInvariant, EventSource } from '../../framework/authoring/index.ts';
 import type { Member, Participant } from '../parts/member.ts';
 import { GroupWatch } from '../parts/roles.ts';
 import type { ChainEvent } from './contract.ts';

@@ -1,5 +1,5 @@
 /** The runs, moves and helpers of the lesson and its challenge. */
-import { type Move, type RunSpec, textRequest } from '../../framework/harness/index.ts';
+import { type Move, type RunSpec, textRequest } from '../../framework/authoring/index.ts';
 
 /**
  * The run that the steps start from: a chain of three servers, and a client c0. The client performs

@@ -3,7 +3,7 @@ import {
   type Lesson,
   longestWaitMs,
   multipleChoice,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { challenge } from './challenge.ts';
 import { append, crashedMiddle, cutOffS2, run, slowLink } from './lesson-runs.ts';
 

@@ -1,5 +1,5 @@
 /** Scenarios that follow the servers' messages, whatever their format is. */
-import { fleet, type Hint, nthMessage, Traffic } from '../../framework/harness/index.ts';
+import { fleet, type Hint, nthMessage, Traffic } from '../../framework/authoring/index.ts';
 import type { ChainScenario } from './scenarios.ts';
 
 const ALONG_THE_CHAIN = 'an update passes from each server to the next';

@@ -10,8 +10,8 @@ import {
   seen,
   type SystemParams,
   type SystemScenario,
-} from '../../framework/harness/index.ts';
-import { oneRunIn } from '../../framework/harness/judge/probes.ts';
+} from '../../framework/authoring/index.ts';
+import { oneRunIn } from '../../framework/definitions/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { chainRules } from './chain.ts';
 import type { ChainEvent } from './contract.ts';

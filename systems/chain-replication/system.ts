@@ -11,7 +11,7 @@ import {
   settableMs,
   stringWorkload,
   textsAreLinearizable,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { maxRenewalMs, boundedDrift } from '../parts/lease.ts';
 import { raftDelayLimit } from '../parts/service.ts';
 import { GroupClient } from '../parts/group-client.ts';

@@ -7,7 +7,7 @@ import {
   type PackView,
   textRequestsPanel,
   type Tone,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { lastAppend, type Reply, type Request } from '../parts/group-client.ts';
 import type { MembershipRequest, View } from '../parts/membership.ts';
 import type { HistoryPrefix, Update } from './chain.ts';

@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import type { Step } from '../parts/transaction.ts';
 import { type Attempt, ChardonnayClient } from './client.ts';
 import type { ChardonnayLayers } from './layers.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { bugsOf } from '../../framework/harness/pack/pack.ts';
+import { bugsOf } from '../../framework/pack/pack.ts';
 import { overSeeds, runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';

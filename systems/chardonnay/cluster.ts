@@ -9,7 +9,7 @@ import {
   type SystemParams,
   type SystemScenario,
   type Transact,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { serveWithCheckQuorum } from '../parts/service.ts';
 import { partOf } from '../parts/transaction.ts';
@@ -17,7 +17,7 @@ import type { ChardonnayEvent, Layout } from './contract.ts';
 import type { ChardonnayLayers } from './layers.ts';
 import type { ChardonnayObserver } from './observer.ts';
 import { TransactionStore } from './services.ts';
-import { withAllBalances } from '../../framework/harness/workload/transactions.ts';
+import { withAllBalances } from '../../framework/authoring/workload/transactions.ts';
 
 export interface ClusterParams {
   readonly ranges: number;

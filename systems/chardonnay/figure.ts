@@ -6,14 +6,14 @@ import {
   type FigureCurve,
   type Scenario,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { ChardonnayClient } from './client.ts';
 import { layoutOf, replicasOf, startReplica, startStore } from './cluster.ts';
 import { ChardonnayObserver } from './observer.ts';
 import { chardonnayLayers } from './reference.ts';
 import { serveEpochs } from './services.ts';
-import { MAX_OPERATIONS } from '../../framework/harness/define/experiment-support.ts';
+import { MAX_OPERATIONS } from '../../framework/definitions/define/experiment-support.ts';
 
 const MESSAGE_MS = 1;
 const CLIENTS = 5;

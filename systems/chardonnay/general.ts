@@ -5,10 +5,10 @@ import {
   fleet,
   linearizable,
   type Step,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { ChardonnayScenario } from './cluster.ts';
 import type { Program } from './contract.ts';
-import { checkedBalances } from '../../framework/harness/workload/transactions.ts';
+import { checkedBalances } from '../../framework/authoring/workload/transactions.ts';
 
 /** The account whose balance selects the account that a transaction pays into. */
 const POINTER = 'k0';

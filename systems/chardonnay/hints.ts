@@ -1,4 +1,4 @@
-import { type Hint, isolationHint, shardingHint } from '../../framework/harness/index.ts';
+import { type Hint, isolationHint, shardingHint } from '../../framework/authoring/index.ts';
 import { CACHE_CHECK, DRY_RUN_CHECK, EPOCHS_SCENARIO } from './mechanism.ts';
 import { LOCKS_RELEASED_CHECK, NO_DEADLOCK_CHECK, snapshotsAreWhole } from './observer.ts';
 import { snapshotsShowEpochs } from './snapshot-check.ts';

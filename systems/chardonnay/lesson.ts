@@ -11,7 +11,7 @@ import {
   longestWaitMs,
   transferRequest,
   completedOperations,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 
 /**
  * The lesson's run has two ranges of one replica each. Range r0 stores key `k0`, and range r1

@@ -15,7 +15,7 @@ import {
   repeatingClient,
   type Tester,
   transfer,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { type ChardonnayScenario, connect, layoutOf, type Params } from './cluster.ts';
 import type { ChardonnayLayers } from './layers.ts';
 import { type ChardonnayObserver, LOCKS_RELEASED_CHECK } from './observer.ts';

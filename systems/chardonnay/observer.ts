@@ -3,7 +3,7 @@ import {
   type Cluster,
   FIRST_BALANCE,
   type TransactionState,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { nodeOfHolder } from '../parts/leader-lease.ts';
 import type { ChardonnayEvent, Layout, RangeReplica } from './contract.ts';
 import { TransactionStore } from './services.ts';

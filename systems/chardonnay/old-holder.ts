@@ -5,7 +5,7 @@ import {
   type Step,
   type Tester,
   transfer,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { nodeOfHolder } from '../parts/leader-lease.ts';
 import { type ClusterParams, connect, REPEAT_MS, replicasOf } from './cluster.ts';
 import type { ChardonnayLayers } from './layers.ts';

@@ -5,8 +5,8 @@ import {
   seen,
   transactionsText,
   transfer,
-} from '../../framework/harness/index.ts';
-import { oneRunIn } from '../../framework/harness/judge/probes.ts';
+} from '../../framework/authoring/index.ts';
+import { oneRunIn } from '../../framework/definitions/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { type ChardonnayScenario, layoutOf, replicasOf } from './cluster.ts';
 import { clientCrashPoints, rangeCrashPoints } from './contract.ts';

@@ -8,7 +8,7 @@ import {
   type Cluster,
   type HistoryLine,
   linearizable,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { ChardonnayObserver, Snapshot } from './observer.ts';
 
 const search = linearizable(bankModel);

@@ -12,7 +12,7 @@ import {
   type Pack,
   roles,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { raftDelayLimit } from '../parts/service.ts';
 import { bugs } from './bugs.ts';
 import {

@@ -13,7 +13,7 @@ import {
   type TimeIntervals,
   type Tone,
   transfer,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { DecideRequest, Decision } from './contract.ts';
 import type { LockReply, LockRequest, PrepareRequest, SnapshotRequest } from './messages.ts';
 import type { EpochRequest } from './services.ts';

@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import { CausalReplica, type CausalUpdate } from './causal-replica.ts';
 import type { MakeRegisterClient, Strength } from './contract.ts';
 import {

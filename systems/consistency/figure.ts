@@ -5,7 +5,7 @@ import {
   type FigureCurve,
   fleet,
   type Scenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { type Env, exponential } from '../../sim/index.ts';
 import type { RegisterConfig } from './contract.ts';
 import { registerLayers } from './reference.ts';

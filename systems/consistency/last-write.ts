@@ -1,5 +1,5 @@
 /** The guarantee of a register whose read and write quorums overlap. */
-import type { Check, HistoryLine } from '../../framework/harness/index.ts';
+import type { Check, HistoryLine } from '../../framework/authoring/index.ts';
 
 interface Access {
   readonly op: string;

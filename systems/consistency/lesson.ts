@@ -5,7 +5,7 @@ import {
   multipleChoice,
   type RunSpec,
   type ClusterState,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 
 const run: RunSpec = { scenario: 'consistency/partition', seed: '1' };
 

@@ -5,7 +5,7 @@ import {
   multipleChoice,
   type RunSpec,
   scriptedSessions,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 
 const write = (value: string, atMs: number) => ({ op: 'write', key: 'k0', value, atMs });
 const read = (atMs: number) => ({ op: 'read', key: 'k0', atMs });

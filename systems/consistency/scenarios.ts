@@ -10,7 +10,7 @@ import {
   steadyRegions,
   type SystemParams,
   type SystemScenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Strength } from './contract.ts';
 import { SingleWriterClient } from './eventual.ts';
 import { readsSeeLastWrite } from './last-write.ts';

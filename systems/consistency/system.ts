@@ -8,7 +8,7 @@ import {
   regionNames,
   satisfiesLevel,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { bugs } from './bugs.ts';
 import type { RegisterConfig, Strength } from './contract.ts';
 import { figure4, staleness } from './figure.ts';

@@ -6,7 +6,7 @@ import {
   type PackView,
   regionNames,
   valueCell,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Numbered } from '../parts/stream.ts';
 import type { QuorumMessage } from './eventual.ts';
 import type { SessionReply, SessionRequest } from './session.ts';

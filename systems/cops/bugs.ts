@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import { ClientLibrary } from './client.ts';
 import { type Dependency, type ReplicatedWrite, SERVER_NUMBERS, type Write } from './messages.ts';
 import type { CopsLayers } from './reference.ts';

@@ -5,7 +5,7 @@ import {
   type Intent,
   scriptedSessions,
   steadyRegions,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { FaultAction, Random } from '../../sim/index.ts';
 import { type CopsConfig, serverOf } from './contract.ts';
 import {

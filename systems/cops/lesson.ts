@@ -6,7 +6,7 @@ import {
   type RunSpec,
   type ClusterState,
   scriptedSessions,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { get, put } from './scenarios.ts';
 
 const run: RunSpec = { scenario: 'cops/album', seed: '1' };

@@ -10,7 +10,7 @@ import {
   steadyRegions,
   type SystemParams,
   type SystemScenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { OneRoundClient } from './bugs.ts';
 import type { CopsLayers } from './reference.ts';

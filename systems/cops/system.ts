@@ -6,7 +6,7 @@ import {
   type Pack,
   regionNames,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { bugs } from './bugs.ts';
 import { type CopsConfig, crashPoints } from './contract.ts';
 import { families, INDEPENDENT_CHECK, OWN_KEYS_CHECK } from './families.ts';

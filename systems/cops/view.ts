@@ -7,7 +7,7 @@ import {
   operationsPanel,
   type PackView,
   valueCell,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Numbered } from '../parts/stream.ts';
 import type { Dependency, GetReply, GetRequest } from './messages.ts';
 

@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import { RouterTokens } from './admission.ts';
 import { Coordinator } from './coordinator.ts';
 import type { Entry, Operation, PrepareRequest } from './messages.ts';

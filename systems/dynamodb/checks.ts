@@ -12,9 +12,9 @@ import {
   judgedOn,
   type Transaction,
   transactionsAreSerializable,
-} from '../../framework/harness/index.ts';
-import { provesLinearizable } from '../../framework/harness/judge/proposed-order.ts';
-import { splitByAccount } from '../../framework/harness/workload/transactions.ts';
+} from '../../framework/authoring/index.ts';
+import { provesLinearizable } from './proposed-order.ts';
+import { splitByAccount } from '../../framework/authoring/workload/transactions.ts';
 import { isGet, type TableObserver } from './cluster.ts';
 
 /**

@@ -12,8 +12,8 @@ import {
   type Tester,
   type Transact,
   type Witnessed,
-} from '../../framework/harness/index.ts';
-import { withAllBalances } from '../../framework/harness/workload/transactions.ts';
+} from '../../framework/authoring/index.ts';
+import { withAllBalances } from '../../framework/authoring/workload/transactions.ts';
 import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import type { ServiceReplica } from '../parts/service.ts';
 import { partOf } from '../parts/transaction.ts';
@@ -22,7 +22,7 @@ import type { DynamoPartition, Outcome, ReadingEvent, Table } from './contract.t
 import { Ledger, type LedgerEvent, serveLedger } from './ledger.ts';
 import type { TableLayers } from './reference.ts';
 import { servePartition, type StorageEvent } from './storage-node.ts';
-import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
+import { checkedResult } from '../../framework/definitions/judge/checked-result.ts';
 
 /**
  * Any event that a node reports to the checks. A client reports `admitted` for each attempt that

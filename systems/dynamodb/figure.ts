@@ -10,7 +10,7 @@ import {
   runsReference,
   type Scenario,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { CallHandler, Env } from '../../sim/index.ts';
 import { MODES, partitionLimit, serveTokens } from './admission.ts';
 import { TableClient } from './client.ts';

@@ -1,4 +1,4 @@
-import { type Hint, transactionsAreSerializable } from '../../framework/harness/index.ts';
+import { type Hint, transactionsAreSerializable } from '../../framework/authoring/index.ts';
 import { ledgerDecides, serialOrder, timestampsGrow } from './invariants.ts';
 import { LEDGER_CHECK, RECOVERY_CHECK, tornReads, WRITELESS_CHECK } from './mechanism.ts';
 import { CHECKED_ITEM_CHECK, OLD_TIMESTAMP_CHECK, REPLY_CHECK } from './partition-probe.ts';

@@ -5,7 +5,7 @@ import {
   type EventInvariant,
   judgedOn,
   witnessed,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Problem } from '../../sim/index.ts';
 import { ownValue } from '../parts/json-machine.ts';
 import { TOKEN_BATCH } from './admission.ts';

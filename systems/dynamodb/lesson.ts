@@ -7,7 +7,7 @@ import {
   type RunSpec,
   completedOperations,
   transferRequest,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 
 const sendTransfer = (atMs: number): Move => transferRequest(atMs, 'k1', 'k2');
 

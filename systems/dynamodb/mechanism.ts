@@ -10,7 +10,7 @@ import {
   repeatingClient,
   Traffic,
   transfer,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { tableOf, type TableScenario } from './cluster.ts';
 import { STALLED_MS } from './contract.ts';
 import { probePartition } from './partition-probe.ts';

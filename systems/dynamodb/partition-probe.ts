@@ -3,12 +3,12 @@
  * prescribes. Clients rarely produce some of these requests, such as a prepare with an old
  * timestamp for a deleted item. Now and then, the partition is restored from its snapshot.
  */
-import { accounts, FIRST_BALANCE, type Tester } from '../../framework/harness/index.ts';
+import { accounts, FIRST_BALANCE, type Tester } from '../../framework/authoring/index.ts';
 import { type Env, pack, type Random } from '../../sim/index.ts';
 import type { DynamoPartition } from './contract.ts';
 import type { Found, Operation, PartitionRequest, PrepareRequest, Vote } from './messages.ts';
 import type { TableLayers } from './reference.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
+import { valueText } from '../../framework/common/value-text.ts';
 
 export const OLD_TIMESTAMP_CHECK = "a partition rejects a timestamp that is below an item's";
 export const CHECKED_ITEM_CHECK = 'a commit also gives its timestamp to the items that it checked';

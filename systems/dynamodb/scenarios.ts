@@ -9,8 +9,8 @@ import {
   tellCrashes,
   type Transact,
   transactionsAreSerializable,
-} from '../../framework/harness/index.ts';
-import { oneRunIn } from '../../framework/harness/judge/probes.ts';
+} from '../../framework/authoring/index.ts';
+import { oneRunIn } from '../../framework/definitions/judge/probes.ts';
 import type { Env, FaultAction } from '../../sim/index.ts';
 import { TableClient } from './client.ts';
 import { type Params, tableOf, type TableScenario } from './cluster.ts';

@@ -7,7 +7,7 @@ import {
   inEachGroup,
   minorityOf,
   type Pack,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { raftDelayLimit } from '../parts/service.ts';
 import { serveTokens } from './admission.ts';
 import { decisionProblem } from './ledger.ts';

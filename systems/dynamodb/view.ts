@@ -9,7 +9,7 @@ import {
   type MessagesView,
   type PackView,
   type Sent,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { PartitionSummary } from './contract.ts';
 import type { LedgerEvent } from './ledger.ts';
 import type {

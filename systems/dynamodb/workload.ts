@@ -7,7 +7,7 @@ import {
   type Intent,
   type Transact,
   type Workload,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Random } from '../../sim/index.ts';
 import { historyChecks } from './checks.ts';
 import { STALLED_MS } from './contract.ts';

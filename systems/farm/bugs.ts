@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import type { FarmMachine, TransactRequest } from './contract.ts';
 import { type Attempt, Coordinator } from './coordinator.ts';
 import type { FarmLayers } from './reference.ts';

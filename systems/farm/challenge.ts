@@ -1,4 +1,4 @@
-import { type Challenge, completedOperations } from '../../framework/harness/index.ts';
+import { type Challenge, completedOperations } from '../../framework/authoring/index.ts';
 import { run, slowAudit } from './lesson-runs.ts';
 
 export const challenge: Challenge = {

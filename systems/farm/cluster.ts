@@ -6,7 +6,7 @@ import {
   type NodeContext,
   type Outage,
   type Transact,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { type Membership, nameOf, nodeOf, serveMembership } from '../parts/membership.ts';
 import { sumOf } from '../parts/transaction.ts';
@@ -22,7 +22,7 @@ import type { FarmObserver } from './observer.ts';
 import type { FarmLayers } from './reference.ts';
 import { REMOVED, Server, type Session } from './server.ts';
 import { withUniqueIds } from './unique-ids.ts';
-import { withAllBalances } from '../../framework/harness/workload/transactions.ts';
+import { withAllBalances } from '../../framework/authoring/workload/transactions.ts';
 
 export interface ClusterParams {
   readonly machines: number;

@@ -9,9 +9,9 @@ import {
   Traffic,
   type Transaction,
   isRead,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { SentMessage } from '../../sim/index.ts';
-import { withReplacements } from '../../framework/harness/workload/awkward-inputs.ts';
+import { withReplacements } from '../../framework/authoring/workload/awkward-inputs.ts';
 import type { LockReply, WriteRecord } from './contract.ts';
 import type { Entry } from './logs.ts';
 import { initialReplicasOf, type Layout } from './manager.ts';

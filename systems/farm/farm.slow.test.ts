@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { FIRST_BALANCE, fleet, type Tester } from '../../framework/harness/index.ts';
+import { FIRST_BALANCE, fleet, type Tester } from '../../framework/authoring/index.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
@@ -13,7 +13,7 @@ import { farm } from './system.ts';
 import { lazy } from './testing/lazy.ts';
 import * as noValidation from './testing/no-validation.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
-import { bugsOf } from '../../framework/harness/pack/pack.ts';
+import { bugsOf } from '../../framework/pack/pack.ts';
 
 const { scenarios, figures = [] } = farm;
 const quiet = scenarios.find(({ name }) => name === 'farm/quiet')!;

@@ -6,7 +6,7 @@ import {
   type FigureCurve,
   recordedTransact,
   type Scenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { connect, layoutOf, startMachine, startManager } from './cluster.ts';
 import { FarmObserver } from './observer.ts';
 import { farmLayers } from './reference.ts';

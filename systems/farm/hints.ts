@@ -1,4 +1,4 @@
-import { type Hint, isolationHint } from '../../framework/harness/index.ts';
+import { type Hint, isolationHint } from '../../framework/authoring/index.ts';
 import { OPTIMISTIC_CHECK, ORDER_CHECK, RETURN_CHECK, STORED_CHECK } from './commit-order.ts';
 
 /** The hints that `faultlab grade` prints when an implementation fails one of FaRM's checks. */

@@ -4,7 +4,7 @@ import {
   type Lesson,
   type Move,
   transferRequest,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 
 /**
  * In the lesson's run, key `k1` is in region r0 (on machines s0 and s1), and `k0` is in region r1

@@ -4,7 +4,7 @@ import {
   longestWaitMs,
   multipleChoice,
   transferRequest,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { challenge } from './challenge.ts';
 import { crashDuringCommit, cutOffS2, readK0, run, slowAudit } from './lesson-runs.ts';
 

@@ -5,7 +5,7 @@ import type {
   DataTable,
   DeliveredMessage,
   Panel,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { ObjectRead } from './contract.ts';
 
 /** The objects in a machine's memory, by key. The viewer receives them under the name `memory`. */

@@ -1,4 +1,4 @@
-import type { EventInvariant, Tester, TransactionState } from '../../framework/harness/index.ts';
+import type { EventInvariant, Tester, TransactionState } from '../../framework/authoring/index.ts';
 import { usToMs, type World } from '../../sim/index.ts';
 import { lifeOf, type Membership, nodeOf } from '../parts/membership.ts';
 import type { FarmEvent, Outcome } from './contract.ts';

@@ -13,8 +13,8 @@ import {
   tellCrashes,
   Traffic,
   transfer,
-} from '../../framework/harness/index.ts';
-import { oneRunIn } from '../../framework/harness/judge/probes.ts';
+} from '../../framework/authoring/index.ts';
+import { oneRunIn } from '../../framework/definitions/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { type ClusterParams, connectToSurvivor, layoutOf, outagesOf } from './cluster.ts';
 import {

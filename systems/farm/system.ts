@@ -8,7 +8,7 @@ import {
   type Pack,
   roles,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { maxRenewalMs, boundedDrift } from '../parts/lease.ts';
 import { membershipProblem } from '../parts/membership.ts';
 import { bugs } from './bugs.ts';

@@ -10,7 +10,7 @@ import {
   type ShardOwners,
   type Tone,
   transfer,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { type ClusterParams, layoutOf } from './cluster.ts';
 import type {
   LockReply,

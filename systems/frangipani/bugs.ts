@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { Cache, type Lock } from './cache.ts';
 import type { Block, Mount } from './contract.ts';

@@ -1,4 +1,4 @@
-import type { Challenge, ClusterState } from '../../framework/harness/index.ts';
+import type { Challenge, ClusterState } from '../../framework/authoring/index.ts';
 import type { FileCall, FileReply } from './contract.ts';
 import { call, create, run } from './lesson-runs.ts';
 

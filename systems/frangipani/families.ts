@@ -6,7 +6,7 @@ import {
   type Intent,
   nthMessage,
   Traffic,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { FaultAction, Random } from '../../sim/index.ts';
 import type { FileCall, FileReply } from './contract.ts';
 import { replayed, walk } from './fsck.ts';

@@ -4,7 +4,7 @@ import {
   type Figure,
   fleet,
   type Scenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { LOCKS } from './lock-service.ts';
 import { makeClient, serveMachine } from './machine.ts';
 import { PETAL } from './petal.ts';

@@ -1,7 +1,7 @@
 /** A fixed sequence of file system calls that triggers every error code in `FileReply`. */
-import type { Tester } from '../../framework/harness/index.ts';
+import type { Tester } from '../../framework/authoring/index.ts';
 import type { FileCall, FileReply } from './contract.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
+import { valueText } from '../../framework/common/value-text.ts';
 
 export const INVALID_CALLS_CHECK = 'invalid calls fail and change nothing';
 

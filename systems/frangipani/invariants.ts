@@ -1,4 +1,4 @@
-import type { Check, Cluster, EventInvariant, Tester } from '../../framework/harness/index.ts';
+import type { Check, Cluster, EventInvariant, Tester } from '../../framework/authoring/index.ts';
 import { fsck, walk } from './fsck.ts';
 import type { LockService } from './lock-service.ts';
 import type { FrangipaniEvent, Petal } from './petal.ts';

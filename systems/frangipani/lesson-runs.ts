@@ -1,5 +1,5 @@
 /** The runs and requests that the Frangipani lesson and its challenge share. */
-import type { Move, RunSpec } from '../../framework/harness/index.ts';
+import type { Move, RunSpec } from '../../framework/authoring/index.ts';
 
 /** The lesson's run starts with two idle file servers. */
 export const run: RunSpec = {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Traffic } from '../../framework/harness/system/traffic.ts';
+import { Traffic } from '../../framework/authoring/system/traffic.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 import { frangipani } from './system.ts';
 

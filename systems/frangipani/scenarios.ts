@@ -8,8 +8,8 @@ import {
   seen,
   type SystemParams,
   type SystemScenario,
-} from '../../framework/harness/index.ts';
-import { oneRunIn } from '../../framework/harness/judge/probes.ts';
+} from '../../framework/authoring/index.ts';
+import { oneRunIn } from '../../framework/definitions/judge/probes.ts';
 import { makeInvalidCalls } from './invalid-calls.ts';
 import { type FrangipaniObserver, fsckIsClean } from './invariants.ts';
 import { LOCKS } from './lock-service.ts';

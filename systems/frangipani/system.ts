@@ -8,7 +8,7 @@ import {
   type Pack,
   refuseLong,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
 import {

@@ -5,7 +5,7 @@ import {
   type DataTable,
   type MessagesView,
   type PackView,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Block, FileCall, FileReply } from './contract.ts';
 import type { Snapshot } from './invariants.ts';
 import { type LockRequest, LOCKS } from './lock-service.ts';

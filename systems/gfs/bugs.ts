@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import { Chunkserver, type Mutation } from './chunkserver.ts';
 import { GfsClient } from './client.ts';
 import type { GfsReply } from './contract.ts';

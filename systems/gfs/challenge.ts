@@ -1,4 +1,4 @@
-import type { Challenge, ClusterState, FileResult } from '../../framework/harness/index.ts';
+import type { Challenge, ClusterState, FileResult } from '../../framework/authoring/index.ts';
 import { append, readThirdReplica, run } from './lesson-runs.ts';
 
 /** Returns the time at which a record was first appended without s2, or Infinity if none was. */

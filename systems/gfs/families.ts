@@ -6,12 +6,12 @@ import {
   fileWorkload,
   fleet,
   type Intent,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { FaultAction, Random } from '../../sim/index.ts';
 import type { GfsReply } from './contract.ts';
 import type { Location } from './master.ts';
 import { appendsOnly, type GfsScenario } from './scenarios.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
+import { valueText } from '../../framework/common/value-text.ts';
 
 export const REQUESTS_CHECK = 'a chunkserver compares versions as the handout requires';
 

@@ -5,7 +5,7 @@ import {
   fleet,
   type Scenario,
   type Tester,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { GfsClient } from './client.ts';
 import type { GfsSettings } from './contract.ts';
 import { type GfsLayers, gfsLayers } from './reference.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defineScenario } from '../../framework/harness/index.ts';
+import { defineScenario } from '../../framework/authoring/index.ts';
 import { runExperiment } from '../../scenarios/testing/run-experiment.ts';
 import type { Env } from '../../sim/index.ts';
 import { runScenario } from '../../tools/testing/index.ts';

@@ -1,4 +1,4 @@
-import type { EventInvariant, EventSource, Tester } from '../../framework/harness/index.ts';
+import type { EventInvariant, EventSource, Tester } from '../../framework/authoring/index.ts';
 import type { GfsEvent } from './contract.ts';
 import type { Master } from './master.ts';
 

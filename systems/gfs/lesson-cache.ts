@@ -6,7 +6,7 @@ import {
   type LessonStep,
   type Slider,
   multipleChoice,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 
 const cacheTime: Slider = {
   label: 'Time for which Bob caches a location',

@@ -1,5 +1,5 @@
 /** The run and the client requests that the GFS lesson, its challenge and free play share. */
-import type { Move, RunSpec } from '../../framework/harness/index.ts';
+import type { Move, RunSpec } from '../../framework/authoring/index.ts';
 
 const APPEND = { op: 'append', path: '/log0', thinkMs: 0 };
 

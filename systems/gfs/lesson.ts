@@ -1,4 +1,9 @@
-import { CORRECT, type Lesson, type Move, multipleChoice } from '../../framework/harness/index.ts';
+import {
+  CORRECT,
+  type Lesson,
+  type Move,
+  multipleChoice,
+} from '../../framework/authoring/index.ts';
 import { challenge } from './challenge.ts';
 import { cacheSteps } from './lesson-cache.ts';
 import { append, readThirdReplica, run, write } from './lesson-runs.ts';

@@ -8,7 +8,7 @@ import {
   planChaos,
   type Scenario,
   throughPhases,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import {
   type Files,
   makeCoordinator,

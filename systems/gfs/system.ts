@@ -10,7 +10,7 @@ import {
   settableMs,
   writesAreConsistent,
   writesAreDefined,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
 import { contentChecks, families, REQUESTS_CHECK, rivalWrites } from './families.ts';

@@ -6,7 +6,7 @@ import {
   type LogRow,
   type MessagesView,
   type PackView,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { ChunkVersion, GfsEvent, GfsReply } from './contract.ts';
 import { run } from './lesson-runs.ts';
 import type { Location } from './master.ts';

@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import type { GroveLayers } from './reference.ts';
 import { type Operation, Replica } from './replica.ts';
 

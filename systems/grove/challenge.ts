@@ -3,7 +3,7 @@ import {
   type ClusterState,
   completedOperations,
   textRequest,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 
 /** Returns the length of the value that each read returned, in the order in which they started. */
 function readLengths(state: ClusterState): number[] {

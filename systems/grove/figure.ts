@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type Figure, settableMs } from '../../framework/harness/index.ts';
+import { type Figure, settableMs } from '../../framework/authoring/index.ts';
 import { firstMember } from '../parts/group-client.ts';
 import { reconfigure } from './reconfigure.ts';
 import type { GroveScenario } from './scenarios.ts';

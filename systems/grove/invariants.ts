@@ -1,4 +1,4 @@
-import type { EventInvariant, EventSource } from '../../framework/harness/index.ts';
+import type { EventInvariant, EventSource } from '../../framework/authoring/index.ts';
 import type { ReplicaEvent } from './contract.ts';
 
 /** Tracks the epochs and reconfigurations of one run, for the checks and measurements. */

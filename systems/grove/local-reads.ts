@@ -4,7 +4,7 @@ import {
   expectBoundedGrowth,
   type Hint,
   Traffic,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { GroveScenario } from './scenarios.ts';
 import { makeClient, serversOf } from './workload.ts';
 

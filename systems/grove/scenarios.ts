@@ -8,7 +8,7 @@ import {
   drawTexts,
   fleet,
   type SystemScenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { firstMember, lastMember } from '../parts/group-client.ts';
 import { crashPoints, type ReplicaEvent } from './contract.ts';

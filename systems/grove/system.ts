@@ -8,7 +8,7 @@ import {
   replicatedKinds,
   settableMs,
   textsAreLinearizable,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { maxRenewalMs } from '../parts/lease.ts';
 import { clockProfile, type NodeOptions } from '../../sim/index.ts';
 import { trustsClockBound } from '../parts/clock-bound.ts';

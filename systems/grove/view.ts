@@ -7,7 +7,7 @@ import {
   type Sent,
   textRequestsPanel,
   type Tone,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { lastAppend, type Reply, type Request } from '../parts/group-client.ts';
 import type { InEpoch } from '../parts/member.ts';
 import type { Configuration, WriteResult } from './configuration.ts';

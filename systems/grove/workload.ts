@@ -8,7 +8,7 @@ import {
   type SystemParams,
   type TextClerk,
   type Workload,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { GroupClient } from '../parts/group-client.ts';
 import { type GroveGroup, reconfigure } from './reconfigure.ts';

@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import type { Device } from './contract.ts';
 import { Origin, type Root } from './origin.ts';
 import { Publisher, type SealedImage } from './publisher.ts';

@@ -1,4 +1,4 @@
-import type { Challenge } from '../../framework/harness/index.ts';
+import type { Challenge } from '../../framework/authoring/index.ts';
 import { completeImages } from './invariants.ts';
 import { runOf } from './lesson-runs.ts';
 import { publish } from './workload.ts';

@@ -1,5 +1,5 @@
 /** The scenario in which garbage collection frees the storage of a deleted image (§3.4). */
-import type { SystemParams, SystemScenario } from '../../framework/harness/index.ts';
+import type { SystemParams, SystemScenario } from '../../framework/authoring/index.ts';
 import { callOrigin } from './call-origin.ts';
 import type { LambdaObserver } from './invariants.ts';
 import type { OriginEvent } from './origin.ts';

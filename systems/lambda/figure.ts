@@ -4,7 +4,7 @@ import {
   type Figure,
   fleet,
   type Scenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { lambdaLayers } from './reference.ts';
 import { type Code, FOUR_OF_FIVE, serveStripes, type Zone } from './zone.ts';
 

@@ -2,7 +2,7 @@
  * Checks on the events of the origin (the durable chunk store). The origin is never a user's code,
  * so these checks work with any implementation of the publisher and the workers.
  */
-import { type EventInvariant, TaskMonitor, type Tester } from '../../framework/harness/index.ts';
+import { type EventInvariant, TaskMonitor, type Tester } from '../../framework/authoring/index.ts';
 import type { Manifest } from './contract.ts';
 import { IdealCrypto } from './crypto.ts';
 import type { OriginEvent } from './origin.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Tester } from '../../framework/harness/index.ts';
+import type { Tester } from '../../framework/authoring/index.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';

@@ -1,4 +1,9 @@
-import { CORRECT, type Lesson, type Move, multipleChoice } from '../../framework/harness/index.ts';
+import {
+  CORRECT,
+  type Lesson,
+  type Move,
+  multipleChoice,
+} from '../../framework/authoring/index.ts';
 import { runOf } from './lesson-runs.ts';
 import { publish, start } from './workload.ts';
 

@@ -1,4 +1,4 @@
-import type { Intent, RunSpec } from '../../framework/harness/index.ts';
+import type { Intent, RunSpec } from '../../framework/authoring/index.ts';
 
 /** Returns a run without faults, in which one client performs `intents` in order. */
 export function runOf(...intents: Intent[]): RunSpec {

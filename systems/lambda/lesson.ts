@@ -5,7 +5,7 @@ import {
   type RunSpec,
   type Slider,
   multipleChoice,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { challenge } from './challenge.ts';
 import { runOf } from './lesson-runs.ts';
 import { BASE_CHUNKS, publish, start } from './workload.ts';

@@ -1,4 +1,4 @@
-import { fleet } from '../../framework/harness/index.ts';
+import { fleet } from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { Crypto, LambdaConfig, LambdaWorker, MakeLambdaPublisher } from './contract.ts';
 import { Origin, type OriginConfig } from './origin.ts';

@@ -8,7 +8,7 @@ import {
   type SystemParams,
   type SystemScenario,
   Traffic,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import type { Stripe } from './contract.ts';
 import { deletedImage } from './deleted-image.ts';

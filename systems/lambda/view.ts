@@ -6,7 +6,7 @@ import {
   type MessagesView,
   type PackView,
   type Tone,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { TierCounts } from './worker.ts';
 import { publish, start } from './workload.ts';
 

@@ -12,11 +12,11 @@ import {
   type TaskMonitor,
   type Workload,
   remainingIntents,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { Image, LambdaWorker } from './contract.ts';
 import { flatten } from './publisher.ts';
-import { sleepUntil, startField } from '../../framework/harness/workload/follow-faults.ts';
+import { sleepUntil, startField } from '../../framework/definitions/define/follow-faults.ts';
 
 export interface ImageLoad {
   readonly clients: number;

@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import { CacheServer, type Item } from './cache-server.ts';
 import type { LogEntry, Region } from './contract.ts';
 import { InvalidationDaemon } from './daemon.ts';

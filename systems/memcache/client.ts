@@ -1,5 +1,5 @@
 /** Connects the workload's clients to the web server under test. */
-import type { CausalClerk, NodeContext } from '../../framework/harness/index.ts';
+import type { CausalClerk, NodeContext } from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
 import type { Item } from './cache-server.ts';

@@ -5,7 +5,7 @@ import {
   regionNames,
   type Site,
   type SystemParams,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { MemcacheConfig, Region, WebServerConfig } from './contract.ts';
 
 export type MemcacheParams = SystemParams<

@@ -7,7 +7,7 @@ import {
   scriptedSessions,
   steadyRegions,
   Traffic,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { FaultAction, Random } from '../../sim/index.ts';
 import { connect } from './client.ts';
 import { STALE_VALUE_MS } from './contract.ts';

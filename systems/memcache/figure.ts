@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { defineScenario, type Figure, type Scenario } from '../../framework/harness/index.ts';
+import { defineScenario, type Figure, type Scenario } from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { TokenIgnoringCache } from './bugs.ts';
 import type { WebServerConfig } from './contract.ts';

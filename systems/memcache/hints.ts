@@ -1,4 +1,4 @@
-import type { Hint } from '../../framework/harness/index.ts';
+import type { Hint } from '../../framework/authoring/index.ts';
 import {
   CONFIRMED_CHECK,
   GUTTER_CHECK,

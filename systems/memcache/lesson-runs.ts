@@ -1,5 +1,5 @@
 /** The runs, moves and helpers of the lesson and its challenge. */
-import { type RunSpec, scriptedSessions } from '../../framework/harness/index.ts';
+import { type RunSpec, scriptedSessions } from '../../framework/authoring/index.ts';
 import { read, write } from './scenarios.ts';
 
 export const run: RunSpec = { scenario: 'memcache/stale-set', seed: '1' };

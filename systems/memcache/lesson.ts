@@ -1,4 +1,4 @@
-import { CORRECT, type Lesson, multipleChoice } from '../../framework/harness/index.ts';
+import { CORRECT, type Lesson, multipleChoice } from '../../framework/authoring/index.ts';
 import { challenge } from './challenge.ts';
 import { herd, laggingReplica, ordinary, run, slowFill } from './lesson-runs.ts';
 

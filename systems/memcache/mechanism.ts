@@ -2,7 +2,7 @@
  * Checks on where reads were served. They use the requests that reached the databases, and hold
  * only in the scenarios that call them, whose operations are far enough apart.
  */
-import { type Tester, type Traffic } from '../../framework/harness/index.ts';
+import { type Tester, type Traffic } from '../../framework/authoring/index.ts';
 import { cacheOf, STALE_VALUE_MS } from './contract.ts';
 import type { MemcacheObserver, ObservedRead } from './observer.ts';
 

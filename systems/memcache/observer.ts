@@ -1,5 +1,5 @@
 /** Compares what the web servers read with the log of the master database. */
-import type { CausalClerk, Tester } from '../../framework/harness/index.ts';
+import type { CausalClerk, Tester } from '../../framework/authoring/index.ts';
 import {
   cacheOf,
   type LogEntry,

@@ -6,7 +6,7 @@ import {
   scriptedSessions,
   steadyRegions,
   type SystemScenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { type MemcacheParams, REPEAT_MS } from './deployment.ts';
 import type { MemcacheObserver } from './observer.ts';

@@ -7,7 +7,7 @@ import {
   type Pack,
   regionNames,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { NodeOptions } from '../../sim/index.ts';
 import { bugs } from './bugs.ts';
 import { connect } from './client.ts';

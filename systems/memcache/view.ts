@@ -8,7 +8,7 @@ import {
   operationsPanel,
   type PackView,
   valueCell,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { GetReply, Item, SetRequest } from './cache-server.ts';
 import type { LogEntry } from './contract.ts';
 

@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import { LaterReply } from '../../sim/index.ts';
 import { type AcceptorState, Instance, type InstanceHost, type Round } from './consensus.ts';
 import { NO_OP } from './leader.ts';

@@ -1,4 +1,4 @@
-import type { Challenge, ClusterState } from '../../framework/harness/index.ts';
+import type { Challenge, ClusterState } from '../../framework/authoring/index.ts';
 import type { Messages } from './consensus.ts';
 import type { PaxosEvent } from './contract.ts';
 import { dropAcceptTo, proposeAtS2, run } from './lesson-runs.ts';

@@ -6,13 +6,13 @@ import {
   runsReference,
   type Scenario,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { compareProposalNumbers, type PaxosPeer } from './contract.ts';
 import type { PaxosRules } from './paxos.ts';
 import { PaxosObserver } from './invariants.ts';
 import { paxosLayers } from './reference.ts';
-import { MAX_OPERATIONS } from '../../framework/harness/define/experiment-support.ts';
+import { MAX_OPERATIONS } from '../../framework/definitions/define/experiment-support.ts';
 
 /** Every timeout starts a higher round, and no round trip is measured. */
 const withoutRetransmission: Partial<PaxosRules> = {

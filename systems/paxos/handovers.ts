@@ -3,7 +3,12 @@
  * acceptors with different proposals, which is the state that Paxos's rules exist for. They use
  * only `start` and `status`, so they need no reported events.
  */
-import { type Cluster, type Hint, nthMessage, type Tester } from '../../framework/harness/index.ts';
+import {
+  type Cluster,
+  type Hint,
+  nthMessage,
+  type Tester,
+} from '../../framework/authoring/index.ts';
 import type { PaxosObserver } from './invariants.ts';
 
 const ONE_VALUE = 'all peers decide the same value, which one of them proposed';

@@ -2,8 +2,8 @@
  * Checks the safety conditions of *Paxos Made Simple* §2.2 and §2.3 against the events that peers
  * report.
  */
-import type { EventInvariant, EventSource, Tester } from '../../framework/harness/index.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
+import type { EventInvariant, EventSource, Tester } from '../../framework/authoring/index.ts';
+import { valueText } from '../../framework/common/value-text.ts';
 import { isMajority } from './consensus.ts';
 import {
   compareProposalNumbers as compare,

@@ -1,6 +1,6 @@
 /** The faults of `paxos/new-leaders`, which make one stable leader replace another. */
-import { type DrawStream, fleet } from '../../framework/harness/index.ts';
-import { DEAF_OUTAGE } from '../../framework/harness/system/outages.ts';
+import { type DrawStream, fleet } from '../../framework/authoring/index.ts';
+import { DEAF_OUTAGE } from '../../framework/authoring/system/outages.ts';
 import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
 import type { FaultAction } from '../../sim/index.ts';
 

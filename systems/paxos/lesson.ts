@@ -1,4 +1,4 @@
-import { CORRECT, type Lesson, multipleChoice } from '../../framework/harness/index.ts';
+import { CORRECT, type Lesson, multipleChoice } from '../../framework/authoring/index.ts';
 import { challenge } from './challenge.ts';
 import { crashS0, dropAcceptTo, proposeAtS2, run } from './lesson-runs.ts';
 

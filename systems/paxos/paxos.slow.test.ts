@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { OUTAGE_CHECK } from '../../framework/harness/system/outages.ts';
-import { standardScenarios } from '../../framework/harness/system/standard-scenarios.ts';
+import { OUTAGE_CHECK } from '../../framework/authoring/system/outages.ts';
+import { standardScenarios } from '../../framework/authoring/system/standard-scenarios.ts';
 import { runExperiment } from '../../scenarios/testing/run-experiment.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 import { testSystem } from '../testing/system-tests.ts';

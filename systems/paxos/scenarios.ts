@@ -7,8 +7,8 @@ import {
   healToLan,
   type SystemParams,
   type SystemScenario,
-} from '../../framework/harness/index.ts';
-import { DEAF_OUTAGE } from '../../framework/harness/system/outages.ts';
+} from '../../framework/authoring/index.ts';
+import { DEAF_OUTAGE } from '../../framework/authoring/system/outages.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { crashPoints } from './contract.ts';
 import {

@@ -6,7 +6,7 @@ import {
   type Pack,
   stringWorkload,
   textsAreLinearizable,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
 import { bugs } from './bugs.ts';
 import { CLIENT_TIMEOUT_MS, connectToStore, servePeer } from './clients.ts';

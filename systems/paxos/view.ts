@@ -8,7 +8,7 @@ import {
   type PackView,
   type Sent,
   type Tone,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Messages, MessageType } from './consensus.ts';
 import {
   compareProposalNumbers as compare,

@@ -15,14 +15,14 @@ import {
   type Workload,
   remainingIntents,
   withSameValue,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { ILLEGAL, type Model } from '../../porcupine-ts/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { withReplacements } from '../../framework/harness/workload/awkward-inputs.ts';
+import { withReplacements } from '../../framework/authoring/workload/awkward-inputs.ts';
 import { connectToStore, proposeValue } from './clients.ts';
 import type { PaxosLayers } from './reference.ts';
 import type { PaxosObserver } from './invariants.ts';
-import { sum } from '../../framework/harness/sum.ts';
+import { sum } from '../../framework/common/sum.ts';
 
 /**
  * The sequential model of consensus. The first proposal for an instance wins, and every proposal

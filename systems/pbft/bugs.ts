@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import type { Signed } from '../parts/signatures.ts';
 import type { Copy, Prepared, PrePrepare, ViewChange, Vote } from './messages.ts';
 import { Proofs } from './proofs.ts';

@@ -1,4 +1,4 @@
-import type { Challenge, ClusterState, Move } from '../../framework/harness/index.ts';
+import type { Challenge, ClusterState, Move } from '../../framework/authoring/index.ts';
 import type { Signed } from '../parts/signatures.ts';
 import type { Vote } from './messages.ts';
 

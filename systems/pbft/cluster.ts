@@ -10,7 +10,7 @@ import {
   type Report,
   type Reseal,
   type Tester,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { IdealHash } from '../parts/ideal-hash.ts';
 import { Signatures } from '../parts/signatures.ts';

@@ -5,7 +5,7 @@ import {
   runsReference,
   type Scenario,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { PbftObserver, replicasOf } from './cluster.ts';
 import { pbftLayers } from './reference.ts';

@@ -3,7 +3,7 @@
  * valid message, it sends versions with one defect each, to which the replica must not react.
  */
 import { z } from 'zod';
-import { type Tester, Traffic } from '../../framework/harness/index.ts';
+import { type Tester, Traffic } from '../../framework/authoring/index.ts';
 import type { Random } from '../../sim/index.ts';
 import type { Signed } from '../parts/signatures.ts';
 import { type GroupParams, type PbftObserver, replicasOf } from './cluster.ts';

@@ -2,7 +2,7 @@
  * Checks the safety properties of the PBFT paper (§4.2 to §4.4) against the events that correct
  * replicas report.
  */
-import type { EventInvariant } from '../../framework/harness/index.ts';
+import type { EventInvariant } from '../../framework/authoring/index.ts';
 import type { Problem } from '../../sim/index.ts';
 import type { PbftObserver } from './cluster.ts';
 import type { PbftEvent, Vote } from './contract.ts';

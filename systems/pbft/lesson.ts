@@ -4,7 +4,7 @@ import {
   type Lesson,
   type RunSpec,
   multipleChoice,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { challenge } from './challenge.ts';
 import type { Lie } from './liar.ts';
 

@@ -2,7 +2,7 @@
  * Checks PBFT's rules on what correct replicas sign and send (§4.2 to §4.4). Unlike the invariants,
  * these checks need no reported events, so they apply to every implementation.
  */
-import type { Tester } from '../../framework/harness/index.ts';
+import type { Tester } from '../../framework/authoring/index.ts';
 import type { Signed } from '../parts/signatures.ts';
 import type { PbftObserver } from './cluster.ts';
 import type { Checkpoint, Reply, Request, ViewChange, Vote } from './contract.ts';

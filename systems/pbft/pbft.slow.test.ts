@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { bugsOf } from '../../framework/harness/pack/pack.ts';
+import { bugsOf } from '../../framework/pack/pack.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { overSeeds, runScenario } from '../../tools/testing/index.ts';
 import type { Signatures } from '../parts/signatures.ts';

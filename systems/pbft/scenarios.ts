@@ -7,7 +7,7 @@ import {
   healToLan,
   type SystemParams,
   type SystemScenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { type GroupParams, type PbftObserver, replicasOf } from './cluster.ts';
 import type { PbftEvent } from './contract.ts';

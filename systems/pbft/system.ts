@@ -5,7 +5,7 @@ import {
   type Pack,
   settableMs,
   stringWorkload,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { bugs } from './bugs.ts';
 import { PbftObserver, replicasOf } from './cluster.ts';
 import { crashPoints } from './contract.ts';

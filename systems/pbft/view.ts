@@ -11,7 +11,7 @@ import {
   type QuorumCounters,
   type Sent,
   type Tone,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Signed } from '../parts/signatures.ts';
 import type { PbftEvent } from './contract.ts';
 import type * as messages from './messages.ts';

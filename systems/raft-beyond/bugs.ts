@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import type { RaftNodeConfig } from './contract.ts';
 import { StoreNode } from './node.ts';
 import type { RaftNodeLayers } from './reference.ts';

@@ -7,7 +7,7 @@ import {
   fleet,
   type Intent,
   type Tester,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Random } from '../../sim/index.ts';
 import type { AdminRequest, Outcome } from './contract.ts';
 import { drawEpisode, episodeSchema, type Interruption, resizingOf } from './episode.ts';

@@ -10,7 +10,7 @@
  *
  * The episodes use only the contract, so they work for any design of the messages.
  */
-import { fleet, recorded, type Tester, type TextClerk } from '../../framework/harness/index.ts';
+import { fleet, recorded, type Tester, type TextClerk } from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { formatServers, isMajority, isQuorum } from './configuration.ts';
 import type { Outcome, ReplicaStatus } from './contract.ts';

@@ -1,6 +1,6 @@
 /** The planned choices of one episode of episode-run.ts, and the request that they stand for. */
 import { z } from 'zod';
-import { fleet } from '../../framework/harness/index.ts';
+import { fleet } from '../../framework/authoring/index.ts';
 import type { Random } from '../../sim/index.ts';
 import type { ChangeRequest } from './workload.ts';
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Figure, Tester } from '../../framework/harness/index.ts';
+import type { Figure, Tester } from '../../framework/authoring/index.ts';
 import type { RaftScenario } from './scenarios.ts';
 import { makeAdministrator, makeClient, type RaftParams } from './workload.ts';
 

@@ -1,4 +1,4 @@
-import type { Hint } from '../../framework/harness/index.ts';
+import type { Hint } from '../../framework/authoring/index.ts';
 import { MAJORITY_CHECK } from './episode-run.ts';
 import { RAFT_CHECKS } from '../../raft/checking/check-names.ts';
 

@@ -1,4 +1,4 @@
-import type { EventInvariant } from '../../framework/harness/index.ts';
+import type { EventInvariant } from '../../framework/authoring/index.ts';
 import type { Env, World } from '../../sim/index.ts';
 import type { RaftEvent, RaftNode, ReplicaStatus } from './contract.ts';
 import { RAFT_CHECKS } from '../../raft/checking/check-names.ts';

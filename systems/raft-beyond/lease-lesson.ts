@@ -4,7 +4,7 @@ import type {
   Lesson,
   RunSpec,
   Slider,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { RequestVoteReply } from '../../raft/index.ts';
 import type { Outcome } from './contract.ts';
 import { START_MS } from './scenarios.ts';

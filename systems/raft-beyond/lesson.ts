@@ -1,4 +1,4 @@
-import type { Lesson } from '../../framework/harness/index.ts';
+import type { Lesson } from '../../framework/authoring/index.ts';
 import { leaseLesson } from './lease-lesson.ts';
 import { jointConsensus, lostWrite } from './membership-lessons.ts';
 

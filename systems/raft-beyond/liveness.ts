@@ -1,4 +1,4 @@
-import type { Tester } from '../../framework/harness/index.ts';
+import type { Tester } from '../../framework/authoring/index.ts';
 import { formatServers, membersOf, votersOf } from './configuration.ts';
 import type { Configuration } from './contract.ts';
 import type { RaftObserver } from './invariants.ts';

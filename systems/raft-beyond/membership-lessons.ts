@@ -1,4 +1,4 @@
-import type { Lesson } from '../../framework/harness/index.ts';
+import type { Lesson } from '../../framework/authoring/index.ts';
 import { lateWriter } from './scenarios.ts';
 import { names } from './view.ts';
 

@@ -15,7 +15,7 @@ import {
   healToLan,
   type Intent,
   type SystemScenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { type AdminRequest, MAX_DRIFT, type RaftEvent } from './contract.ts';
 import type { RaftObserver } from './invariants.ts';

@@ -8,7 +8,7 @@ import {
   replicatedKinds,
   roles,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { bugs } from './bugs.ts';
 import { changeScenarios } from './change-scenarios.ts';
 import { crashPoints } from './contract.ts';

@@ -9,7 +9,7 @@ import {
   type NodeState,
   type PackView,
   type Tester,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { AppendEntriesArgs, RequestVoteArgs, RequestVoteReply } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { lastAppend } from '../parts/group-client.ts';

@@ -13,9 +13,9 @@ import {
   type Tester,
   type TextClerk,
   type Workload,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { spreadOver } from '../../framework/harness/experiment/load.ts';
-import { startField } from '../../framework/harness/workload/follow-faults.ts';
+import { startField } from '../../framework/definitions/define/follow-faults.ts';
 import { type Env, firstRequestNumber, type Random } from '../../sim/index.ts';
 import { partOf } from '../parts/transaction.ts';
 import type { AdminRequest, Outcome, ReadMode, ReconfigureRequest } from './contract.ts';

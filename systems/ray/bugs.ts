@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import { CentralTableWorker } from './central.ts';
 import type { Future, TaskSpec } from './contract.ts';
 import { forAll, type Place, References, type Result } from './messages.ts';

@@ -1,4 +1,4 @@
-import type { Challenge, TaskRun } from '../../framework/harness/index.ts';
+import type { Challenge, TaskRun } from '../../framework/authoring/index.ts';
 import { reuse, run } from './lesson-runs.ts';
 
 export const challenge: Challenge = {

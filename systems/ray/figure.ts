@@ -5,7 +5,7 @@ import {
   fleet,
   type Scenario,
   type Tester,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { CentralTableWorker } from './central.ts';
 import type { MakeRayWorker } from './contract.ts';

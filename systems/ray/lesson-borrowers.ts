@@ -1,4 +1,4 @@
-import { CORRECT, type Lesson, multipleChoice } from '../../framework/harness/index.ts';
+import { CORRECT, type Lesson, multipleChoice } from '../../framework/authoring/index.ts';
 import { params, run } from './lesson-runs.ts';
 
 const FUTURES = 'Futures';

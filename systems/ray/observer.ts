@@ -1,4 +1,4 @@
-import { TaskMonitor, type Tester } from '../../framework/harness/index.ts';
+import { TaskMonitor, type Tester } from '../../framework/authoring/index.ts';
 import type {
   MakeRayWorker,
   RayConfig,

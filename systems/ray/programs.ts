@@ -7,7 +7,7 @@ import {
   type Job,
   type JobOutcome,
   type JobPrograms,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Future, TaskContext, TaskSpec, Value } from './contract.ts';
 import { randomTask } from './random-program.ts';
 import type { Call, Steps } from './task-function.ts';

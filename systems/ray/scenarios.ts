@@ -7,7 +7,7 @@ import {
   type SystemParams,
   type SystemScenario,
   Traffic,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { RayObserver } from './observer.ts';
 import { CALLS_PER_WORKER, jobOf } from './programs.ts';
 import type { RayLayers } from './reference.ts';

@@ -8,7 +8,7 @@ import {
   type Pack,
   serveJobs,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
 import { Directory, joinCluster } from './directory.ts';

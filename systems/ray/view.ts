@@ -7,7 +7,7 @@ import {
   type PackView,
   taskGraphPanel,
   type TaskRun,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { TaskSpec } from './contract.ts';
 import { type Address, type Envelope, nodeOf } from './session.ts';
 

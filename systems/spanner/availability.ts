@@ -1,6 +1,6 @@
 /** Figure 5 of the paper: the reads that complete before and after a zone is killed (§5.2). */
 import { z } from 'zod';
-import { defineScenario, type Figure, type Scenario } from '../../framework/harness/index.ts';
+import { defineScenario, type Figure, type Scenario } from '../../framework/authoring/index.ts';
 import { SpannerClient } from './client.ts';
 import { universeOf } from './cluster.ts';
 import { addStaggeredGroups, awaitLeaders } from './figure.ts';

@@ -9,7 +9,7 @@ import {
   type SystemScenario,
   type Tester,
   type Transact,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import { partOf, type Step } from '../parts/transaction.ts';
 import { announcingRaftRules } from '../parts/service.ts';
@@ -17,7 +17,7 @@ import { type CommittedTransaction, SpannerClient } from './client.ts';
 import type { SpannerEvent, Universe } from './contract.ts';
 import type { SpannerObserver } from './observer.ts';
 import type { SpannerLayers } from './reference.ts';
-import { withAllBalances } from '../../framework/harness/workload/transactions.ts';
+import { withAllBalances } from '../../framework/authoring/workload/transactions.ts';
 
 export interface ClusterParams {
   readonly groups: number;

@@ -8,7 +8,7 @@ import {
   type Scenario,
   settableMs,
   type Tester,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { clockProfileByName, type Env } from '../../sim/index.ts';
 import { connect, replicasOf, startReplica, universeOf } from './cluster.ts';
 import { SpannerObserver } from './observer.ts';

@@ -1,4 +1,4 @@
-import { type Hint, isolationHint, shardingHint } from '../../framework/harness/index.ts';
+import { type Hint, isolationHint, shardingHint } from '../../framework/authoring/index.ts';
 import { invariants, timestampOrder } from './invariants.ts';
 import {
   COMMIT_WAIT_CHECK,

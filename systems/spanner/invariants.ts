@@ -8,7 +8,7 @@ import {
   type Cluster,
   type EventInvariant,
   witnessed,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { groupOfReplica } from './cluster.ts';
 import type { SpannerEvent } from './contract.ts';
 import type { SpannerObserver } from './observer.ts';

@@ -4,7 +4,7 @@ import {
   type Lesson,
   type Move,
   transferRequest,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 
 /**
  * The lesson's run has two groups of one replica each. With this seed, the clock of group g0 is

@@ -3,7 +3,7 @@ import {
   CORRECT,
   type Lesson,
   multipleChoice,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { challenge } from './challenge.ts';
 import { lateOutcome, readK1, run, sendTransfer } from './lesson-runs.ts';
 

@@ -3,7 +3,7 @@ import type {
   Tester,
   TransactionState,
   Witnessed,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { SpannerClient } from './client.ts';
 import type { Outcome, SpannerEvent, SpannerReplica, Universe } from './contract.ts';
 

@@ -10,8 +10,8 @@ import {
   seen,
   tellCrashes,
   transfer,
-} from '../../framework/harness/index.ts';
-import { oneRunIn } from '../../framework/harness/judge/probes.ts';
+} from '../../framework/authoring/index.ts';
+import { oneRunIn } from '../../framework/definitions/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { connect, type Params, replicasOf, type SpannerScenario, universeOf } from './cluster.ts';
 import { crashPoints } from './contract.ts';

@@ -12,7 +12,7 @@ import {
   replicatedKinds,
   roles,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { trustsClockBound } from '../parts/clock-bound.ts';
 import { raftDelayLimit } from '../parts/service.ts';
 import { figure5Reads, zoneFailure } from './availability.ts';

@@ -9,7 +9,7 @@ import {
   repeatingClient,
   type Tester,
   transfer,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { SpannerClient } from './client.ts';
 import { connect, type Params, type SpannerScenario } from './cluster.ts';
 import type { SpannerObserver } from './observer.ts';

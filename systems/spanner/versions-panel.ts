@@ -5,7 +5,7 @@ import type {
   DataRow,
   NodeState,
   Panel,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { CommitRequest } from './contract.ts';
 import type { Vote } from './coordinator.ts';
 import type { RevealedCommit } from './observer.ts';

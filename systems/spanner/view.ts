@@ -10,7 +10,7 @@ import {
   type Sent,
   type TimeIntervals,
   transfer,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { groupOfReplica } from './cluster.ts';
 import type {
   CommitRequest,

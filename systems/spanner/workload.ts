@@ -8,7 +8,7 @@ import {
   type DrawStream,
   type Transact,
   type Workload,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 
 /**
  * Generates the transactions of the bank clients, and appends a read of a random account to half of

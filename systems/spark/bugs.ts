@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import type { Pair, Rdd } from './contract.ts';
 import { Driver, type ReadyTask, type Stage } from './driver.ts';
 import type { Fetch, Location, Outcome, Task } from './messages.ts';

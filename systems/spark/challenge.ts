@@ -1,4 +1,4 @@
-import type { Challenge } from '../../framework/harness/index.ts';
+import type { Challenge } from '../../framework/authoring/index.ts';
 import { crashBeforeShuffle, pageRank, run } from './lesson-runs.ts';
 import type { Fetch, Location, Task } from './messages.ts';
 

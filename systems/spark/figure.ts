@@ -4,7 +4,7 @@ import {
   type Figure,
   fleet,
   type Scenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Rdd, SparkDriver } from './contract.ts';
 import { computePartition } from './functions.ts';
 import { regression, runProgram } from './programs.ts';

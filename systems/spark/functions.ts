@@ -1,5 +1,5 @@
 /** The users' functions that the example programs pass to their transformations. */
-import { callTask } from '../../framework/harness/index.ts';
+import { callTask } from '../../framework/authoring/index.ts';
 import type { Pair, Rdd, Records } from './contract.ts';
 import { partitionName } from './messages.ts';
 

@@ -5,7 +5,7 @@ import {
   type SystemScenario,
   type TaskMonitor,
   Traffic,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { SparkLayers } from './reference.ts';
 import type { SparkParams } from './scenarios.ts';
 

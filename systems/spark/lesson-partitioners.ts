@@ -3,7 +3,7 @@ import {
   type Lesson,
   type RunSpec,
   multipleChoice,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { params, run } from './lesson-runs.ts';
 
 const PAGES = 'Pages';

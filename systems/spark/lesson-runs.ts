@@ -1,5 +1,5 @@
 /** The runs that the Spark lessons and their challenge share. */
-import type { Move, RunSpec } from '../../framework/harness/index.ts';
+import type { Move, RunSpec } from '../../framework/authoring/index.ts';
 
 export const params: RunSpec['params'] = { clients: 1, operations: 1, thinkMs: 0, chaosMs: 3000 };
 export const run: RunSpec = {

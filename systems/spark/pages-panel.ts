@@ -1,5 +1,5 @@
 /** Draws the data of a PageRank job: each page's links and rank, and the workers that hold them. */
-import type { ClusterState, DataCell, DataTable, Panel } from '../../framework/harness/index.ts';
+import type { ClusterState, DataCell, DataTable, Panel } from '../../framework/authoring/index.ts';
 import type { Pair } from './contract.ts';
 
 /** A partition that a worker has computed. The viewer receives it under the name `partition`. */

@@ -2,7 +2,7 @@
  * The example Spark programs that clients submit (§3.2), and a sequential interpreter that computes
  * their expected results.
  */
-import type { Job, JobOutcome, JobPrograms } from '../../framework/harness/index.ts';
+import type { Job, JobOutcome, JobPrograms } from '../../framework/authoring/index.ts';
 import { Streams } from '../../sim/index.ts';
 import type { Pair, PlanTransformation, Rdd, Records, SparkDriver } from './contract.ts';
 import { computePartition, sumByKey } from './functions.ts';

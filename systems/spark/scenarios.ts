@@ -8,7 +8,7 @@ import {
   type SystemScenario,
   type TaskMonitor,
   type Tester,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { SparkConfig } from './contract.ts';
 import type { SparkLayers } from './reference.ts';
 

@@ -10,9 +10,9 @@ import {
   settableMs,
   TaskMonitor,
   type Tester,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { hasAwkwardInputs } from '../../framework/harness/workload/awkward-inputs.ts';
+import { hasAwkwardInputs } from '../../framework/authoring/workload/awkward-inputs.ts';
 import { bugs } from './bugs.ts';
 import {
   crashPoints,
@@ -40,7 +40,7 @@ import {
 } from './scenarios.ts';
 import { narrowInputs, planTransformation } from './transformations.ts';
 import { views } from './view.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
+import { valueText } from '../../framework/common/value-text.ts';
 
 function configOf({ workers, cores, capacity, timeoutMs, stragglerMs }: SparkParams): SparkConfig {
   const nodes = { driver: 'driver', workers: fleet('w', workers) };

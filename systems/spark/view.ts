@@ -6,7 +6,7 @@ import {
   type PackView,
   type Panel,
   taskGraphPanel,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Location, Task, TaskResult } from './messages.ts';
 import { pagesPanel } from './pages-panel.ts';
 

@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import { Client, precedes, type Versions } from './client.ts';
 import type { SundrLayers } from './reference.ts';
 

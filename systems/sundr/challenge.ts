@@ -1,4 +1,4 @@
-import type { Challenge, ClusterState } from '../../framework/harness/index.ts';
+import type { Challenge, ClusterState } from '../../framework/authoring/index.ts';
 
 /**
  * Returns the time at which u1 first fetched something other than the last content that u0 had

@@ -3,7 +3,7 @@
  * The clients decide when to stop, and the scenario only records the last result.
  */
 import { z } from 'zod';
-import { type Figure, nthMessage, settableMs } from '../../framework/harness/index.ts';
+import { type Figure, nthMessage, settableMs } from '../../framework/authoring/index.ts';
 import type { SundrScenario } from './scenarios.ts';
 import { makeApplication, type SundrParams } from './workload.ts';
 

@@ -4,7 +4,7 @@ import {
   type Cluster,
   type EventInvariant,
   textsAreLinearizable,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { SundrObserver } from './observer.ts';
 import type { SundrEvent } from './server.ts';
 import { boxFor } from './time-stamp-box.ts';

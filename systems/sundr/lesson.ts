@@ -3,7 +3,7 @@ import {
   type Lesson,
   type Slider,
   multipleChoice,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { challenge } from './challenge.ts';
 
 const USERS = 'Users';

@@ -2,7 +2,7 @@
  * Records what the server has shown each user, and what the users have signed. The events come from
  * Faultlab's own server and user machines, so a client implementation does not report any.
  */
-import type { EventSource, Lie } from '../../framework/harness/index.ts';
+import type { EventSource, Lie } from '../../framework/authoring/index.ts';
 import { IdealHash } from '../parts/ideal-hash.ts';
 import { Signatures } from '../parts/signatures.ts';
 import type { Block, Grant, VersionStructure } from './contract.ts';

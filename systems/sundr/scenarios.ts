@@ -8,7 +8,7 @@ import {
   nthMessage,
   type SystemScenario,
   textsAreLinearizable,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { SundrObserver } from './observer.ts';
 import { LIES } from './lying-server.ts';
 import type { SundrLayers } from './reference.ts';

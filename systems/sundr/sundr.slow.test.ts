@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Tester } from '../../framework/harness/index.ts';
+import type { Tester } from '../../framework/authoring/index.ts';
 import { overSeeds, runScenario } from '../../tools/testing/index.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { Client } from './client.ts';
@@ -8,7 +8,7 @@ import { sundrLayers, type SundrLayers } from './reference.ts';
 import { sundr } from './system.ts';
 import * as lazy from './testing/lazy.ts';
 import { makeApplication } from './workload.ts';
-import { bugsOf } from '../../framework/harness/pack/pack.ts';
+import { bugsOf } from '../../framework/pack/pack.ts';
 
 // With the first seed of `malformed-lies`, the clients detect a lie before any operation ends.
 testSystem(sundr, { seeds: 2 });

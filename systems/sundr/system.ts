@@ -6,7 +6,7 @@ import {
   type Pack,
   refuseLong,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints, type SundrClientConfig } from './contract.ts';
 import { box, detection } from './figure.ts';

@@ -7,7 +7,7 @@ import {
   type GraphEdge,
   type MessagesView,
   type PackView,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { precedes } from './client.ts';
 import type { Grant, VersionStructure } from './contract.ts';
 import type { FileRequest, FileResult } from './user-machine.ts';

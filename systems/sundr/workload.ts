@@ -1,6 +1,6 @@
 /** The workload: applications that fetch and modify files, and may also make the server lie. */
 import { z } from 'zod';
-import { NO_ANSWER } from '../../framework/harness/define/history.ts';
+import { NO_ANSWER } from '../../framework/definitions/define/history.ts';
 import {
   type ClientLoad,
   drawClients,
@@ -12,12 +12,12 @@ import {
   workFields,
   remainingIntents,
   withSameValue,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { type Env, firstRequestNumber, type Random } from '../../sim/index.ts';
-import { withReplacements } from '../../framework/harness/workload/awkward-inputs.ts';
+import { withReplacements } from '../../framework/authoring/workload/awkward-inputs.ts';
 import { ALL_LIES, type Lie } from './lying-server.ts';
 import type { FileRequest, FileResult } from './user-machine.ts';
-import { sleepUntil, startField } from '../../framework/harness/workload/follow-faults.ts';
+import { sleepUntil, startField } from '../../framework/definitions/define/follow-faults.ts';
 
 export type SundrParams = SystemParams<
   Readonly<Record<'users' | 'lockMs' | 'boxMs', number>>,

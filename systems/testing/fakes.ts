@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Layers } from '../../framework/harness/define/scenario.ts';
+import type { Layers } from '../../framework/definitions/define/scenario.ts';
 import { hintOn } from '../../tools/grade/grading.ts';
-import type { Pack } from '../../framework/harness/index.ts';
+import type { Pack } from '../../framework/authoring/index.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { Figure, Pack } from '../../framework/harness/index.ts';
+import type { Figure, Pack } from '../../framework/authoring/index.ts';
 import {
   type MeasuredCurve,
   measuredCurves,

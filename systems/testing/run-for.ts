@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { defineScenario, type Tester } from '../../framework/harness/index.ts';
+import { defineScenario, type Tester } from '../../framework/authoring/index.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 
 /** Runs the nodes that `setup` adds on a steady network, and asserts that none of them throws. */

@@ -1,9 +1,9 @@
 /** Defines the standard tests for a system's scenarios, known bugs and figures. */
 import { expect, test } from 'vitest';
 import { hiddenSteps } from '../../framework/explain/testing/hidden-steps.ts';
-import { bugsOf } from '../../framework/harness/pack/pack.ts';
-import type { JsonObject } from '../../framework/harness/define/plan.ts';
-import type { Figure, FigureCurve, Pack, Scenario } from '../../framework/harness/index.ts';
+import { bugsOf } from '../../framework/pack/pack.ts';
+import type { JsonObject } from '../../framework/definitions/define/plan.ts';
+import type { Figure, FigureCurve, Pack, Scenario } from '../../framework/authoring/index.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { overSeeds, runScenario } from '../../tools/testing/index.ts';
 import { catchBug } from '../../scenarios/testing/prove-bug.ts';

@@ -15,7 +15,7 @@ import {
   type Tester,
   type TransactionState,
   transactionsAreSerializable,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { chardonnay } from '../chardonnay/system.ts';
 import { isGet, type TableObserver } from '../dynamodb/cluster.ts';

@@ -1,4 +1,4 @@
-import { definePack, type Pack } from '../../framework/harness/index.ts';
+import { definePack, type Pack } from '../../framework/authoring/index.ts';
 import { compare } from './compare.ts';
 
 export const transactions: Pack = definePack({

@@ -8,7 +8,7 @@ import {
   repeatingClient,
   transactionsAreSerializable,
   transfer,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { type CommitScenario, connect, coordinatorGroups, workerOf } from './cluster.ts';
 
 /** The number of a transaction's messages after which a worker may fail. The reference sends 12. */

@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import { LaterReply } from '../../sim/index.ts';
 import type { Step } from '../parts/transaction.ts';
 import type { DoReply } from './messages.ts';

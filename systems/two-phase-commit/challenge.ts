@@ -2,7 +2,7 @@ import {
   type Challenge,
   type ClusterState,
   completedOperations,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { crashCoordinator, dropCommit, run, sendTransfer } from './lesson-runs.ts';
 
 /** Returns true if a worker has been in this state. */

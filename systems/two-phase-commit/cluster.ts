@@ -7,14 +7,14 @@ import {
   type SystemParams,
   type SystemScenario,
   type Transact,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { sumOf } from '../parts/transaction.ts';
 import { TransactionClient } from './client.ts';
 import type { CommitConfig, CommitEvent } from './contract.ts';
 import type { CommitObserver } from './invariants.ts';
 import type { CommitLayers } from './layers.ts';
-import { withAllBalances } from '../../framework/harness/workload/transactions.ts';
+import { withAllBalances } from '../../framework/authoring/workload/transactions.ts';
 
 export interface ClusterParams {
   readonly workers: number;

@@ -9,7 +9,7 @@ import {
   recordedTransact,
   type Scenario,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Disk, Env, FaultAction } from '../../sim/index.ts';
 import { connect, coordinatorGroups, startCoordinator, startWorker } from './cluster.ts';
 import { allOrNothing, CommitObserver } from './invariants.ts';

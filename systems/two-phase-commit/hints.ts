@@ -1,4 +1,4 @@
-import { type Hint, shardingHint } from '../../framework/harness/index.ts';
+import { type Hint, shardingHint } from '../../framework/authoring/index.ts';
 import { atomicityHint } from './atomicity.ts';
 
 const SOURCE = 'Principles of Computer System Design';

@@ -18,7 +18,7 @@ import {
   shardingHint,
   type Tester,
   transfer,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import {
   type ClusterParams,
   type CommitScenario,

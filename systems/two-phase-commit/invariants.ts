@@ -10,7 +10,7 @@ import {
   type TransactionState,
   witnessed,
   type Witnessed,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { CommitEvent, CommitWorker, Outcome } from './contract.ts';
 

@@ -4,7 +4,7 @@ import {
   type Lesson,
   type Move,
   transferRequest,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 
 /**
  * The lesson's run has one coordinator and two workers. Worker `w1` stores key `k0`, and `w0`

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { repeatingClient, transfer } from '../../framework/harness/index.ts';
+import { repeatingClient, transfer } from '../../framework/authoring/index.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { runScenario } from '../../tools/testing/index.ts';

@@ -7,8 +7,8 @@ import {
   seen,
   tellCrashes,
   transfer,
-} from '../../framework/harness/index.ts';
-import { oneRunIn } from '../../framework/harness/judge/probes.ts';
+} from '../../framework/authoring/index.ts';
+import { oneRunIn } from '../../framework/definitions/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { halfCommitted } from './atomicity.ts';
 import {

@@ -7,7 +7,7 @@ import {
   fleet,
   type Pack,
   runsReference,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { raftDelayLimit } from '../parts/service.ts';
 import { bugs } from './bugs.ts';
 import { connect, coordinatorGroups, startCoordinator, startWorker, TIMEOUTS } from './cluster.ts';

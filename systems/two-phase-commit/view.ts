@@ -13,7 +13,7 @@ import {
   type Sent,
   type Tone,
   transfer,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { TransactionRequest } from './contract.ts';
 import type { DoReply, DoRequest, PrepareRequest, Vote } from './messages.ts';
 

@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import { Backup } from './backup.ts';
 import type { Devices, Interrupt, Packet } from './guest.ts';
 import { Host } from './host.ts';

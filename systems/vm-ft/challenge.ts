@@ -1,4 +1,4 @@
-import type { Challenge, NodeState } from '../../framework/harness/index.ts';
+import type { Challenge, NodeState } from '../../framework/authoring/index.ts';
 import { cutApart, run } from './lesson-runs.ts';
 
 const hasGoneLive = ({ updates }: NodeState): boolean =>

@@ -5,7 +5,7 @@ import {
   randomText,
   type Tester,
   Traffic,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { makeClient } from './client.ts';
 import type { HostParams, HostScenario } from './scenarios.ts';
 

@@ -1,6 +1,6 @@
 /** The clients of the guest, and the model against which their results are checked. */
-import { linearizable, stringWorkload } from '../../framework/harness/index.ts';
-import type { ClientLoad, TextClerk, Workload } from '../../framework/harness/index.ts';
+import { linearizable, stringWorkload } from '../../framework/authoring/index.ts';
+import type { ClientLoad, TextClerk, Workload } from '../../framework/authoring/index.ts';
 import { ILLEGAL, type Model } from '../../porcupine-ts/index.ts';
 import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import type { Packet, Reply } from './guest.ts';

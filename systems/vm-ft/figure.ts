@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { defineScenario, type Figure, type Scenario } from '../../framework/harness/index.ts';
+import { defineScenario, type Figure, type Scenario } from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { makeClient } from './client.ts';
 import type { Entry } from './log.ts';

@@ -1,4 +1,4 @@
-import type { EventInvariant } from '../../framework/harness/index.ts';
+import type { EventInvariant } from '../../framework/authoring/index.ts';
 import type { Env, World } from '../../sim/index.ts';
 import type { FtHost, HostEvent, HostRole, HostStatus } from './contract.ts';
 

@@ -1,5 +1,5 @@
 /** The runs, moves and helpers of the lesson and its challenge. */
-import { type Move, type RunSpec, textRequest } from '../../framework/harness/index.ts';
+import { type Move, type RunSpec, textRequest } from '../../framework/authoring/index.ts';
 
 export const run: RunSpec = {
   scenario: 'vm-ft/quiet',

@@ -4,7 +4,7 @@ import {
   longestWaitMs,
   multipleChoice,
   textRequest,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { challenge } from './challenge.ts';
 import { append, cutApart, newCart, run, takeover } from './lesson-runs.ts';
 

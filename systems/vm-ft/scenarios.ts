@@ -12,7 +12,7 @@ import {
   roles,
   type SystemParams,
   type SystemScenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { AimedFaults, FaultAction } from '../../sim/index.ts';
 import { lossyChannel } from './bugs.ts';
 import { crashPoints, type HostEvent } from './contract.ts';

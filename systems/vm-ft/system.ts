@@ -6,7 +6,7 @@ import {
   type Pack,
   refuseLong,
   settableMs,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { bugs } from './bugs.ts';
 import { makeClient, tokenWorkload } from './client.ts';
 import { crashPoints } from './contract.ts';

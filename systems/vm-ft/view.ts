@@ -9,7 +9,7 @@ import {
   type Sent,
   textRequestsPanel,
   type Tone,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { HostRole } from './contract.ts';
 import type { Interrupt, Packet, Reply } from './guest.ts';
 import type { InGeneration } from './host.ts';

@@ -1,5 +1,5 @@
 /** Tests what a server owes its clients after it has missed a part of the log. */
-import { fleet, type Hint } from '../../framework/harness/index.ts';
+import { fleet, type Hint } from '../../framework/authoring/index.ts';
 import { ensureNode } from './recipes.ts';
 import type { ZooKeeperScenario } from './scenarios.ts';
 import { connect } from './session-checker.ts';

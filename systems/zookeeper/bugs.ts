@@ -1,4 +1,4 @@
-import type { Bug } from '../../framework/harness/index.ts';
+import type { Bug } from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { ClientConnection, ZooKeeperConfig } from './contract.ts';
 import { isRead, type Reply, type Request } from './messages.ts';

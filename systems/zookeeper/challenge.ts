@@ -1,4 +1,4 @@
-import type { Challenge, ClusterState } from '../../framework/harness/index.ts';
+import type { Challenge, ClusterState } from '../../framework/authoring/index.ts';
 import type { Request } from './messages.ts';
 import { crashS1, cutOffS0, run } from './lesson-runs.ts';
 

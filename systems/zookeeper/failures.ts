@@ -5,7 +5,7 @@ import {
   type Figure,
   type FigurePoint,
   type Scenario,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { addSaturatedEnsemble, ELECTION_MS, SLOWER } from './figure.ts';
 import { zooKeeperLayers } from './reference.ts';
 

@@ -6,7 +6,7 @@ import {
   runsReference,
   type Scenario,
   type Tester,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { processor } from '../parts/busy.ts';
 import { announcingRaftRules } from '../parts/service.ts';

@@ -1,4 +1,4 @@
-import type { Hint } from '../../framework/harness/index.ts';
+import type { Hint } from '../../framework/authoring/index.ts';
 import { invariants } from './invariants.ts';
 import { EXPIRY_CHECK } from './session-checker.ts';
 

@@ -1,10 +1,10 @@
 /** Records the history of the replicated tree, and defines the invariants on it. */
-import type { EventInvariant, Tester } from '../../framework/harness/index.ts';
+import type { EventInvariant, Tester } from '../../framework/authoring/index.ts';
 import type { Problem } from '../../sim/index.ts';
 import { childrenOf } from './messages.ts';
 import type { AppliedEvent, Replica } from './replica.ts';
 import { childrenIn, type Nodes, parentOf } from './tree.ts';
-import { jsonText } from '../../framework/harness/value-text.ts';
+import { jsonText } from '../../framework/common/value-text.ts';
 import { isSameJson, plainJson } from '../../sim/network/canonical-json.ts';
 
 /**

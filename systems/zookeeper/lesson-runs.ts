@@ -1,5 +1,5 @@
 /** The runs, moves and helpers of the lesson and its challenge. */
-import { type Move, type RunSpec, textRequest } from '../../framework/harness/index.ts';
+import { type Move, type RunSpec, textRequest } from '../../framework/authoring/index.ts';
 
 /** The times at which the client reads, and at which it appends. */
 const READS_MS = [1538, 1730, 2830, 3120, 3400, 3650, 3900];

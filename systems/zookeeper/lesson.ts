@@ -3,7 +3,7 @@ import {
   type Lesson,
   longestWaitMs,
   multipleChoice,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { challenge } from './challenge.ts';
 import { crashS1, cutOffS0, expiryRun, hostNames, lockNames, lockRun, run } from './lesson-runs.ts';
 

@@ -1,5 +1,5 @@
 /** Clients that update an external store under a ZooKeeper lock (§2.4). */
-import type { Intent, TextClerk } from '../../framework/harness/index.ts';
+import type { Intent, TextClerk } from '../../framework/authoring/index.ts';
 import { targetsOf } from '../../sim/faults/target.ts';
 import type { Env, FaultAction } from '../../sim/index.ts';
 import { MarkedAppend, withoutMarks } from './marked-text.ts';

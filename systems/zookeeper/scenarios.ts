@@ -14,7 +14,7 @@ import {
   type SystemParams,
   type SystemScenario,
   type Tester,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { crashPoints } from './contract.ts';
 import type { ZooKeeperObserver } from './invariants.ts';

@@ -1,5 +1,5 @@
 /** Scripted clients, each of which tests one guarantee from the paper. */
-import { fleet } from '../../framework/harness/index.ts';
+import { fleet } from '../../framework/authoring/index.ts';
 import type { Result } from './client.ts';
 import { LOCK } from './lock-workload.ts';
 import { ensureNode, lock, unlock } from './recipes.ts';

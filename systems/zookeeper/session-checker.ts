@@ -1,5 +1,5 @@
 /** Checks everything that one client receives against the guarantees of a session (§2.3). */
-import { fleet, type Tester } from '../../framework/harness/index.ts';
+import { fleet, type Tester } from '../../framework/authoring/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { type ClientListener, ZooKeeper } from './client.ts';
 import type { ZooKeeperObserver } from './invariants.ts';
@@ -12,7 +12,7 @@ import {
   type WatchEvent,
 } from './messages.ts';
 import { childrenIn, parentOf } from './tree.ts';
-import { valueText } from '../../framework/harness/value-text.ts';
+import { valueText } from '../../framework/common/value-text.ts';
 
 /** The ZooKeeper-specific parameters of a scenario. */
 export interface EnsembleParams {

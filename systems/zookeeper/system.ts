@@ -7,7 +7,7 @@ import {
   type Pack,
   settableMs,
   stringWorkload,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { raftDelayLimit } from '../parts/service.ts';
 import { announcingRaftRules } from '../parts/service.ts';
 import { bugs } from './bugs.ts';

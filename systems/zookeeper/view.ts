@@ -7,7 +7,7 @@ import {
   type PackView,
   type MessageLabel,
   type Sent,
-} from '../../framework/harness/index.ts';
+} from '../../framework/authoring/index.ts';
 import { withoutMarks } from './marked-text.ts';
 import type { Reply, Request, WatchEvent } from './messages.ts';
 import type { ToLeader } from './replica.ts';

@@ -11,8 +11,8 @@ import {
   workFields,
   type Workload,
   remainingIntents,
-} from '../../framework/harness/index.ts';
-import { sleepUntil, startField } from '../../framework/harness/workload/follow-faults.ts';
+} from '../../framework/authoring/index.ts';
+import { sleepUntil, startField } from '../../framework/definitions/define/follow-faults.ts';
 import type { Env, Random } from '../../sim/index.ts';
 import { MarkedAppend, withoutMarks } from './marked-text.ts';
 import { isInterrupted, type Result, type ZooKeeper } from './client.ts';

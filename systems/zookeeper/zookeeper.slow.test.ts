@@ -8,7 +8,7 @@ import { testFake } from '../testing/fakes.ts';
 import { lazy } from './testing/lazy.ts';
 import { type Entry, type Outcome, Tree, treeRules } from './tree.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
-import type { Cluster } from '../../framework/harness/index.ts';
+import type { Cluster } from '../../framework/authoring/index.ts';
 import type { ZooKeeperObserver } from './invariants.ts';
 
 testSystem(zookeeper, { firstSeeds: { ZK4: 19 } });

@@ -2,10 +2,10 @@
 import { spawnSync } from 'node:child_process';
 import { gradedTests, layersOf, type GradedTest } from '../grade/grading.ts';
 import { costOf } from '../grade/test-order.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
-import { Target } from '../../framework/harness/load/node-target.ts';
-import { sum } from '../../framework/harness/sum.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
+import { Target } from '../../framework/loader/load/node-target.ts';
+import { sum } from '../../framework/common/sum.ts';
 import { packs, userModules } from '../../scenarios/node-catalogue.ts';
 import { ignoreUnusedLayer } from './finds.ts';
 import { LABS } from './labs.ts';

@@ -4,10 +4,10 @@
  * first seed finds the most new bugs per unit of CPU time. Each lab's `test-table.ts` uses this
  * order.
  */
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { gradedTests, layersOf, type GradedTest } from '../grade/grading.ts';
-import { Target } from '../../framework/harness/load/node-target.ts';
-import { UserCodeError } from '../../framework/harness/judge/user-code-error.ts';
+import { Target } from '../../framework/loader/load/node-target.ts';
+import { UserCodeError } from '../../framework/common/user-code-error.ts';
 import { packs, userModules } from '../../scenarios/node-catalogue.ts';
 import { overridesOf } from './mutants/trials.ts';
 import { median } from './measure.ts';

@@ -1,7 +1,7 @@
 /** Measures the cost of grading the example solution of each lab. */
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { measureCommand } from './command.ts';
 import { LABS } from './labs.ts';
 import { withTempFolder } from './measure.ts';

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../framework/harness/define/tester.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { nodeProgram } from '../../framework/nodejs/index.ts';
 import { Snapshot } from '../../framework/nodejs/runtime/snapshot.ts';
 import { compiledFile } from '../../framework/nodejs/load/compiled-bundle.ts';

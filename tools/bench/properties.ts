@@ -1,7 +1,7 @@
 /** Counts the labs' known bugs that a short property finds with the faults of `faultsFor`. */
 import * as fc from 'fast-check';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { packs } from '../../scenarios/node-catalogue.ts';
 import { ClusterFailed, faultsFor } from '../testing/labs.ts';
 import { cpuNs } from './measure.ts';

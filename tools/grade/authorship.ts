@@ -1,8 +1,11 @@
 /** Decides whose code runs in each component of a lab, and which tests can earn points. */
-import { componentsOf, type LabComponent } from '../../framework/harness/define/lab-component.ts';
-import type { Pack } from '../../framework/harness/pack/pack.ts';
+import {
+  componentsOf,
+  type LabComponent,
+} from '../../framework/definitions/define/lab-component.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
 import { packWithScenario, scenarioLayers, type GradedTest } from './grading.ts';
-import type { CodeInfo, LayerSource } from '../../framework/harness/user-code/code-info.ts';
+import type { CodeInfo, LayerSource } from '../../framework/loader/user-code/code-info.ts';
 
 /** The export of `faultlab/scenarios` that contains the reference code of every component. */
 const CATALOGUE = 'packs';

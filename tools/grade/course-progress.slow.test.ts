@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { CourseProgress, type CourseStep, type Obstacle } from './course-progress.ts';
 
 const failure: Obstacle = { kind: 'failed', result: { seed: '7' } as RunResult };

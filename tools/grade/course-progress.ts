@@ -1,6 +1,6 @@
 /** Tracks a student's progress through the labs across edits, and chooses the next test to run. */
-import type { RunResult } from '../../framework/harness/judge/result.ts';
-import type { Stub } from '../../framework/harness/user-code/stubs.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
+import type { Stub } from '../../framework/loader/user-code/stubs.ts';
 import type { GradedTest } from './grading.ts';
 
 /** A test of a lab, for one version of the code. */

@@ -1,7 +1,7 @@
 /** Tests the grading loop with the schedule of the watch screen and the browser. */
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import type { TargetInfo } from '../../framework/harness/job/job.ts';
 import { CourseProgress, type CourseStep } from './course-progress.ts';
 import { runSteps } from './course-steps.ts';

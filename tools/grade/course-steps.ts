@@ -1,9 +1,9 @@
 /** Plans and runs the tests that `grade --watch` and the course page repeat after each save. */
-import type { Pack } from '../../framework/harness/pack/pack.ts';
-import { type SeedRange } from '../../framework/harness/define/seed-range.ts';
-import { VERSION } from '../../framework/harness/define/version.ts';
-import { isAsExpected } from '../../framework/harness/judge/result.ts';
-import type { Stub } from '../../framework/harness/user-code/stubs.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
+import { type SeedRange } from '../../framework/definitions/define/seed-range.ts';
+import { VERSION } from '../../framework/common/version.ts';
+import { isAsExpected } from '../../framework/definitions/judge/result.ts';
+import type { Stub } from '../../framework/loader/user-code/stubs.ts';
 import { componentsIn } from './authorship.ts';
 import {
   isObstacle,

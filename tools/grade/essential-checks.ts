@@ -1,7 +1,7 @@
 /** Decides whether the runs of a test show that the protocol's main idea is missing. */
-import { CheckTable } from '../../framework/harness/define/check-table.ts';
-import type { Pack } from '../../framework/harness/pack/pack.ts';
-import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
+import { CheckTable } from '../../framework/definitions/define/check-table.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
+import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
 import { ESSENTIAL_COUNTER, ESSENTIAL_ONLY } from '../../framework/harness/run/run-checks.ts';
 import {
   gradedTests,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { GradedTest } from './grading.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { FailureKinds } from './failure-kinds.ts';
 
 test('the shortest essential failure represents its kind, in any order of the runs', () => {

@@ -1,5 +1,5 @@
 import type { GradedTest } from './grading.ts';
-import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
+import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
 import type { FailureKind } from './grade-rows.ts';
 import { gradeFailureOf, type GradeFailure } from './outcome.ts';
 

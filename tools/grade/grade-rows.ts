@@ -1,12 +1,12 @@
 /** The results of a grade in the form that `grade --json` prints and the reports read. */
-import type { Hint } from '../../framework/harness/pack/pack.ts';
+import type { Hint } from '../../framework/pack/pack.ts';
 import {
   exitCodeOfVerdict,
   ExitCode,
   worstExitCode,
-} from '../../framework/harness/judge/exit-code.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
-import type { Verdict } from '../../framework/harness/judge/verdict.ts';
+} from '../../framework/definitions/judge/exit-code.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
+import type { Verdict } from '../../framework/definitions/define/verdict.ts';
 import type { Authorship } from './authorship.ts';
 import type { Coverage } from './coverage.ts';
 import type { GradedTest, ScoreCap } from './grading.ts';

@@ -1,15 +1,10 @@
-import { CheckTable } from '../../framework/harness/define/check-table.ts';
-import {
-  appliesTo,
-  type Hint,
-  type HintedRun,
-  type Pack,
-} from '../../framework/harness/pack/pack.ts';
-import { rowName } from '../../framework/harness/pack/test-table.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import { seedCount, type SeedRange } from '../../framework/harness/define/seed-range.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
-import { storedCheckName, PREMISE } from '../../framework/harness/judge/stored-check-names.ts';
+import { CheckTable } from '../../framework/definitions/define/check-table.ts';
+import { appliesTo, type Hint, type HintedRun, type Pack } from '../../framework/pack/pack.ts';
+import { rowName } from '../../framework/pack/test-table.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import { seedCount, type SeedRange } from '../../framework/definitions/define/seed-range.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
+import { storedCheckName, PREMISE } from '../../framework/definitions/define/stored-check-names.ts';
 import { ofLab, suiteOf } from './suite.ts';
 import { worldHints } from './world-hints.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { defineScenario } from '../../framework/harness/define/scenario.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { defineScenario } from '../../framework/definitions/define/scenario.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import type { TargetInfo } from '../../framework/harness/job/job.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
@@ -9,7 +9,7 @@ import {
   RPC_FAULTS,
   RpcFaults,
   withSkippableFaults,
-} from '../../framework/harness/workload/rpc-faults.ts';
+} from '../../framework/authoring/workload/rpc-faults.ts';
 import { failuresOfLaterRounds } from './later-rounds.ts';
 import type { TestHost, TestOptions } from './run-test.ts';
 

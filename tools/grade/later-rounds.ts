@@ -1,7 +1,7 @@
 /** Finds the failures that a scenario's first failed round has hidden. */
-import { isSameFailure } from '../../framework/harness/judge/failure-key.ts';
-import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
-import { RPC_FAULTS, SKIPPED_FAULTS } from '../../framework/harness/workload/rpc-faults.ts';
+import { isSameFailure } from '../../framework/definitions/judge/failure-key.ts';
+import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
+import { RPC_FAULTS, SKIPPED_FAULTS } from '../../framework/authoring/workload/rpc-faults.ts';
 import type { TestHost, TestOptions, TestResults } from './run-test.ts';
 
 /** The maximum number of times that a seed is repeated. One bug can fail many rounds. */

@@ -1,9 +1,9 @@
 /** The plain data that the run stage of a grade passes to its score stage. */
-import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
-import type { Verdict } from '../../framework/harness/judge/verdict.ts';
+import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
+import type { Verdict } from '../../framework/definitions/define/verdict.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import type { GradedTest } from './grading.ts';
-import { failureOf, type RunFailure } from '../../framework/harness/judge/run-failure.ts';
+import { failureOf, type RunFailure } from '../../framework/definitions/judge/run-failure.ts';
 
 /** A run of a graded solution that did not end as expected. */
 export interface GradeFailure extends RunFailure {

@@ -2,12 +2,15 @@
  * The first stage of a grade: chooses the tests of a TypeScript solution, and decides which of them
  * can earn points. `run-graded.ts` runs the tests, and `score.ts` scores their outcomes.
  */
-import { componentsOf, layersOfComponents } from '../../framework/harness/define/lab-component.ts';
-import type { Pack } from '../../framework/harness/pack/pack.ts';
+import {
+  componentsOf,
+  layersOfComponents,
+} from '../../framework/definitions/define/lab-component.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
 import { authorshipOf, withAuthorship, type Authorship } from './authorship.ts';
 import { gradedTests, labsOf, layersOf, solutionExports, type GradedTest } from './grading.ts';
 import { MAX_SCORE_WITHOUT_PROTOCOL } from './score.ts';
-import type { CodeInfo } from '../../framework/harness/user-code/code-info.ts';
+import type { CodeInfo } from '../../framework/loader/user-code/code-info.ts';
 
 /** The options that select the tests of a grade. */
 export interface TestSelection {

@@ -2,12 +2,12 @@
  * The second stage of a grade: the loop that runs tests. The command, a class, the watch screen and
  * the browser all use it, and differ only in their {@link Schedule}.
  */
-import { CheckTable } from '../../framework/harness/define/check-table.ts';
-import type { Pack } from '../../framework/harness/pack/pack.ts';
-import { seedCount, type SeedRange } from '../../framework/harness/define/seed-range.ts';
-import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
-import { sum } from '../../framework/harness/sum.ts';
-import { inOrder } from '../../framework/harness/workers/in-order.ts';
+import { CheckTable } from '../../framework/definitions/define/check-table.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
+import { seedCount, type SeedRange } from '../../framework/definitions/define/seed-range.ts';
+import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
+import { sum } from '../../framework/common/sum.ts';
+import { inOrder } from '../../framework/loader/workers/in-order.ts';
 import { decideEssentialChecks } from './essential-checks.ts';
 import { scenarioLayers, scenarioNamed, type GradedTest } from './grading.ts';
 import { failuresOfLaterRounds } from './later-rounds.ts';

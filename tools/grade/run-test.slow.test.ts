@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defineScenario } from '../../framework/harness/define/scenario.ts';
+import { defineScenario } from '../../framework/definitions/define/scenario.ts';
 import type { JobReport, TargetInfo } from '../../framework/harness/job/job.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';

@@ -3,11 +3,11 @@ import {
   parseSeedRange,
   seedsIn,
   type SeedRange,
-} from '../../framework/harness/define/seed-range.ts';
-import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
-import { isSameFailure } from '../../framework/harness/judge/failure-key.ts';
-import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
-import { storedCheckName } from '../../framework/harness/judge/stored-check-names.ts';
+} from '../../framework/definitions/define/seed-range.ts';
+import type { SweepHeader } from '../../framework/definitions/files/sweep-file.ts';
+import { isSameFailure } from '../../framework/definitions/judge/failure-key.ts';
+import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
+import { storedCheckName } from '../../framework/definitions/define/stored-check-names.ts';
 import type { Job, JobReport, TargetInfo } from '../../framework/harness/job/job.ts';
 import { CHECK_RULES } from '../../framework/harness/run/run-checks.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';

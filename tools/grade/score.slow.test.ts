@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import {
   exitCodeOfGrades,

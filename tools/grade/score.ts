@@ -5,15 +5,15 @@
  * one part of a lab. Its points depend only on its own outcomes, so that a limit or a failure in
  * one unit never costs points in another.
  */
-import { groupBy } from '../../framework/harness/group-by.ts';
-import { INTERNAL_ERROR } from '../../framework/harness/judge/check-class.ts';
+import { groupBy } from '../../framework/common/group-by.ts';
+import { INTERNAL_ERROR } from '../../framework/definitions/define/check-class.ts';
 import {
   ExitCode,
   exitCodeOfVerdict,
   worstExitCode,
-} from '../../framework/harness/judge/exit-code.ts';
-import type { Verdict } from '../../framework/harness/judge/verdict.ts';
-import { sum } from '../../framework/harness/sum.ts';
+} from '../../framework/definitions/judge/exit-code.ts';
+import type { Verdict } from '../../framework/definitions/define/verdict.ts';
+import { sum } from '../../framework/common/sum.ts';
 import { worstVerdict } from '../../framework/harness/sweep/summary.ts';
 import type { Authorship } from './authorship.ts';
 import { coverageOf, EVENTS_PART } from './coverage.ts';

@@ -2,8 +2,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { packs } from '../../scenarios/index.ts';
-import { componentsOf } from '../../framework/harness/define/lab-component.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { componentsOf } from '../../framework/definitions/define/lab-component.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import type { TargetInfo } from '../../framework/harness/job/job.ts';
 import { gradedTests, packWithScenario, scenarioLayers } from './grading.ts';
 import type { Outcome } from './outcome.ts';
@@ -11,7 +11,7 @@ import { planTests } from './plan.ts';
 import { GradeRunner, outcomeOf } from './run-graded.ts';
 import type { OpenTest, TestHost } from './run-test.ts';
 import { scoreUnits, withRows, type UnitScore } from './score.ts';
-import type { LayerSource } from '../../framework/harness/user-code/code-info.ts';
+import type { LayerSource } from '../../framework/loader/user-code/code-info.ts';
 
 const SYSTEMS = ['paxos', 'chain-replication'];
 const LABS = ['1', '2', '3', '4', '5', ...SYSTEMS];

@@ -1,17 +1,17 @@
 import { Digest } from '../../sim/index.ts';
-import type { CourseFigure } from '../../framework/harness/pack/pack.ts';
-import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
-import { failureOf, type RunFailure } from '../../framework/harness/judge/run-failure.ts';
+import type { CourseFigure } from '../../framework/pack/pack.ts';
+import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
+import { failureOf, type RunFailure } from '../../framework/definitions/judge/run-failure.ts';
 import type { SuiteTest } from './suite.ts';
-import type { Verdict } from '../../framework/harness/judge/verdict.ts';
-import { ExitCode, worstExitCode } from '../../framework/harness/judge/exit-code.ts';
+import type { Verdict } from '../../framework/definitions/define/verdict.ts';
+import { ExitCode, worstExitCode } from '../../framework/definitions/judge/exit-code.ts';
 import {
   median,
   mixHex,
   worstVerdict,
   type SweepSummary,
 } from '../../framework/harness/sweep/summary.ts';
-import { sum } from '../../framework/harness/sum.ts';
+import { sum } from '../../framework/common/sum.ts';
 
 /** The measurements of a simulated run. */
 export interface SuiteFigures {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { sum } from '../../framework/harness/sum.ts';
+import { sum } from '../../framework/common/sum.ts';
 import { labPacks } from '../../scenarios/labs.ts';
 import { gradedTests, layersOf } from './grading.ts';
 import { RECORDED_EVENTS } from './recorded-events.ts';

@@ -1,4 +1,4 @@
-import type { Hint } from '../../framework/harness/pack/pack.ts';
+import type { Hint } from '../../framework/pack/pack.ts';
 
 /** Hints for failures that the simulator itself detects, in any lab. */
 export const worldHints: readonly Hint[] = [

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BrowserContext, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { describePages, TIMEOUT_MS } from '../viewer/testing/node-pages.ts';
 import { clickButton, downloadFile, waitForText } from '../viewer/testing/node-playground.ts';
 import {

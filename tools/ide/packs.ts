@@ -1,4 +1,4 @@
-import type { Pack } from '../../framework/harness/pack/pack.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
 import { layersOf, gradedTests, type GradedTest } from '../grade/grading.ts';
 import { lab0 } from '../../scenarios/lab0-tasks/pack.ts';
 import { labPacks } from '../../scenarios/labs.ts';

@@ -1,7 +1,7 @@
 /** Checks the charts in the docs against the saved measurements. UPDATE_DOCS=1 rewrites them. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { figureSvg } from '../../framework/report/figure/svg.ts';
 import { signed } from '../../framework/report/figure/text.ts';
 import { figureId, type MeasuredFigure } from './figures.ts';

@@ -1,6 +1,6 @@
-import { groupBy } from '../../framework/harness/group-by.ts';
-import { describeKind, referenceLabel, type Figure } from '../../framework/harness/pack/figure.ts';
-import { bugsOf, type Pack } from '../../framework/harness/pack/pack.ts';
+import { groupBy } from '../../framework/common/group-by.ts';
+import { describeKind, referenceLabel, type Figure } from '../../framework/pack/figure.ts';
+import { bugsOf, type Pack } from '../../framework/pack/pack.ts';
 import {
   admitsFlatLine,
   FLAT_LINE,

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import type { MeasuredCurve } from '../../framework/report/figure/measured.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 import type { MeasuredFigure } from './figures.ts';

@@ -1,8 +1,8 @@
 /** Collects the Markdown pages of the site, from the manual and from the systems. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path/posix';
-import type { Pack } from '../../framework/harness/pack/pack.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 import { labPacks } from '../../scenarios/labs.ts';
 import { figuresPage } from './figures.ts';

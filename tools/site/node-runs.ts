@@ -1,6 +1,6 @@
 /** The failing runs that the site opens in the viewer. */
 import { readdirSync } from 'node:fs';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 
 /** The shrunk failure of each bug in the gallery, as `testProperty` saved it. */
 const GALLERY = 'examples/gallery/regressions';

@@ -1,10 +1,10 @@
 /** Runs the first lesson of each system, and picks the messages for its picture in the gallery. */
-import type { Pack } from '../../framework/harness/pack/pack.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import { executeSpec } from '../../framework/harness/live/execute-spec.ts';
-import { stepSpec, type Lesson } from '../../framework/harness/pack/lesson.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import { executeSpec } from '../../framework/loader/live/execute-spec.ts';
+import { stepSpec, type Lesson } from '../../framework/pack/lesson.ts';
 import { clusterViewOf } from '../../framework/report/cluster/default-view.ts';
-import { byName } from '../../framework/harness/lists.ts';
+import { byName } from '../../framework/common/lists.ts';
 import { isArrival, Messages, REPLY } from '../../framework/explain/trace/messages.ts';
 import { Trace, type TraceRecord } from '../../sim/index.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';

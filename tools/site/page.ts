@@ -1,6 +1,6 @@
 /** The addresses and the building blocks that the site's generated Markdown pages share. */
-import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
-import { isSwitch } from '../../framework/harness/live/execute-spec.ts';
+import type { KnownBug } from '../../framework/definitions/define/known-bug.ts';
+import { isSwitch } from '../../framework/loader/live/execute-spec.ts';
 import { html, type Markup } from '../../framework/report/page/document.ts';
 import { PLAY } from '../../framework/report/page/site-links.ts';
 

@@ -1,7 +1,7 @@
 /** Bounds the sizes of the playground's downloads, in bytes after gzip. */
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { isPlayable } from '../../framework/harness/live/playground-spec.ts';
+import { isPlayable } from '../../framework/loader/live/playground-spec.ts';
 import { playgroundFiles } from '../../framework/report/page/node-html-page.ts';
 import { CORE_SCRIPT } from '../../framework/report/page/playground-config.ts';
 import { packs } from '../../scenarios/catalogue.ts';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 // This module declares the value that `describePages` injects.
 import '../viewer/testing/browser-setup.ts';

@@ -1,6 +1,6 @@
-import { bugsOf, type Pack } from '../../framework/harness/pack/pack.ts';
-import type { Lesson } from '../../framework/harness/pack/lesson.ts';
-import { isPlayable } from '../../framework/harness/live/playground-spec.ts';
+import { bugsOf, type Pack } from '../../framework/pack/pack.ts';
+import type { Lesson } from '../../framework/pack/lesson.ts';
+import { isPlayable } from '../../framework/loader/live/playground-spec.ts';
 import { escaped } from '../../framework/report/export/xml.ts';
 import { html, type Markup } from '../../framework/report/page/document.ts';
 import { counted } from '../../framework/report/text/run.ts';

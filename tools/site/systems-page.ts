@@ -1,4 +1,4 @@
-import type { Pack } from '../../framework/harness/pack/pack.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
 import { html } from '../../framework/report/page/document.ts';
 import { byTopic } from '../../framework/report/page/playground-config.ts';
 import { embedded, widePage } from './page.ts';

@@ -1,6 +1,6 @@
 /**
  * Checks the rules of the architecture that oxlint cannot express: which folders may import which,
- * cycles between the parts of the core, and a few sources of machine-dependent results. Restricted
+ * cycles between folders, private files, and a few sources of machine-dependent results. Restricted
  * globals, cycles between files and size limits are configured in .oxlintrc.json.
  */
 import * as fs from 'node:fs';
@@ -32,72 +32,63 @@ const core: Readonly<Record<string, Folder>> = {
 };
 const labs = Object.keys(core);
 
+/**
+ * The packages of framework/ that run in any host, lowest first. Each may import those before it.
+ * None imports a lab or system. They receive a registry instead.
+ */
+const PACKAGES = [
+  'common',
+  'definitions',
+  'harness',
+  'pack',
+  'authoring',
+  'explain',
+  'loader',
+  'report',
+];
+const upTo = (name: string): string[] => PACKAGES.slice(0, PACKAGES.indexOf(name) + 1);
+const framework = ['sim', 'porcupine-ts', ...PACKAGES];
+const fixtures = [...PACKAGES, 'scenarios', 'testing', 'grade'];
+
 /** The allowed imports of every folder. A folder may import only folders listed before it. */
 const folders: Readonly<Record<string, Folder>> = {
   ...core,
-  nodejs: { imports: ['sim'], tests: ['harness', 'explain', 'report', 'testing'] },
-  // harness/ and report/ do not import any lab or system. They receive a registry instead.
-  harness: {
-    imports: ['sim', 'porcupine-ts', 'nodejs'],
-    tests: ['scenarios', 'testing', 'explain', 'report', 'grade'],
-  },
-  explain: {
-    imports: ['sim', 'porcupine-ts', 'harness'],
-    tests: ['scenarios', 'testing', 'report'],
-  },
-  report: {
-    imports: ['sim', 'porcupine-ts', 'harness', 'explain'],
-    tests: ['scenarios', 'testing'],
-  },
+  nodejs: { imports: ['sim'], tests: [...PACKAGES, 'testing'] },
+  ...Object.fromEntries(
+    PACKAGES.map((name) => [
+      name,
+      { imports: ['sim', 'porcupine-ts', 'nodejs', ...upTo(name)], tests: fixtures },
+    ]),
+  ),
   systems: {
-    imports: ['sim', 'raft', 'mapreduce', 'porcupine-ts', 'harness'],
-    tests: ['scenarios', 'testing', 'explain', 'report', 'grade'],
+    imports: ['sim', 'raft', 'mapreduce', 'porcupine-ts', ...upTo('authoring')],
+    tests: fixtures,
   },
-  go: { imports: [...labs, 'harness'], tests: ['scenarios', 'explain', 'report'] },
+  go: { imports: [...labs, ...upTo('loader')], tests: ['scenarios', 'report'] },
   scenarios: {
-    imports: [...labs, 'nodejs', 'harness', 'systems', 'go'],
-    tests: ['testing', 'explain', 'report', 'grade'],
+    imports: [...labs, 'nodejs', ...upTo('authoring'), 'loader', 'systems', 'go'],
+    tests: fixtures,
   },
-  grade: {
-    imports: ['sim', 'raft', 'harness', 'explain', 'report', 'go', 'scenarios'],
-    tests: ['testing'],
-  },
+  grade: { imports: ['sim', 'raft', ...PACKAGES, 'go', 'scenarios'], tests: ['testing'] },
   testing: {
-    imports: ['sim', 'porcupine-ts', 'nodejs', 'harness', 'explain', 'report', 'scenarios'],
+    imports: [...framework, 'nodejs', 'scenarios'],
     tests: ['cli/testing/built-command.ts'],
   },
   viewer: {
-    imports: ['sim', 'porcupine-ts', 'harness', 'explain', 'report', 'scenarios'],
+    imports: [...framework, 'scenarios'],
     tests: ['testing', 'cli/testing/built-command.ts'],
   },
-  cli: {
-    imports: [...labs, 'harness', 'explain', 'report', 'grade', 'go', 'scenarios'],
-    tests: ['testing'],
-  },
+  cli: { imports: [...labs, ...PACKAGES, 'grade', 'go', 'scenarios'], tests: ['testing'] },
   ide: {
-    imports: [...labs, 'nodejs', 'harness', 'explain', 'report', 'grade', 'scenarios', 'viewer'],
+    imports: [...labs, ...PACKAGES, 'nodejs', 'grade', 'scenarios', 'viewer'],
     tests: ['site'],
   },
-  site: {
-    imports: [
-      ...labs,
-      'nodejs',
-      'harness',
-      'explain',
-      'report',
-      'grade',
-      'scenarios',
-      'viewer',
-      'ide',
-    ],
-  },
+  site: { imports: [...labs, ...PACKAGES, 'nodejs', 'grade', 'scenarios', 'viewer', 'ide'] },
   bench: {
     imports: [
       ...labs,
+      ...PACKAGES,
       'nodejs',
-      'harness',
-      'explain',
-      'report',
       'grade',
       'testing',
       'systems',
@@ -110,24 +101,13 @@ const folders: Readonly<Record<string, Folder>> = {
   examples: { imports: [] },
 };
 
-/** The imports against the order of the folders. */
-const UPWARD_IMPORTS = new Set([
-  // A worker explains a failure where it recorded it, because the recording is too large to send.
-  // The import is dynamic, so sweeps never load it.
-  'framework/harness/load/target.ts -> framework/explain/code/explain.ts',
-]);
-
-/** The layers of the harness. A folder imports only from its own layer and the earlier ones. */
-const HARNESS_LAYERS: readonly (readonly string[])[] = [
-  ['define', 'measure', 'judge', 'pack', 'files', 'workload', 'experiment'],
-  ['run', 'record', 'user-code'],
-  ['job'],
-  ['shrink', 'search', 'regression', 'explore', 'sweep'],
-  ['system', 'load', 'live', 'workers', 'debug'],
-];
-
-/** The one file that imports a later layer. It sets up a world to learn a scenario's nodes. */
-const SETS_UP_A_RUN = 'framework/harness/experiment/scenario-nodes.ts';
+/** The folders within a package, lowest first, in the order that its README gives. */
+const FOLDER_ORDERS: Readonly<Record<string, readonly string[]>> = {
+  definitions: ['define', 'measure', 'judge', 'files', 'recording'],
+  harness: ['experiment', 'run', 'job', 'shrink', 'search', 'sweep', 'regression'],
+  authoring: ['workload', 'system'],
+  loader: ['record', 'user-code', 'load', 'live', 'workers', 'debug'],
+};
 
 const MAX_COLUMNS = 100;
 
@@ -171,7 +151,6 @@ function checkImport(file: string, specifier: string): string[] {
     return checkPackage(file, specifier);
   }
   const target = path.posix.join(path.posix.dirname(file), specifier);
-  if (UPWARD_IMPORTS.has(`${file} -> ${target}`)) return [];
   const to = folderOf(target);
   const tests = isForTests(file) ? (rule.tests ?? []) : [];
   const isAllowed = to === from || rule.imports.includes(to) || tests.includes(to);
@@ -183,22 +162,17 @@ function checkImport(file: string, specifier: string): string[] {
   if (from === 'viewer' && !isForTests(file) && isForNode(target) && !isForNode(file)) {
     return [`${file}: it runs in a browser, so it may not import '${target}'`];
   }
-  return [...checkLayerImport(file, target), ...checkCommandImport(file, target)];
+  return [...checkFolderOrder(file, target), ...checkCommandImport(file, target)];
 }
 
-/** Reports an import against the layers of the harness, or by a folder that is in none of them. */
-function checkLayerImport(file: string, target: string): string[] {
-  const [from, to] = [file, target].map((one) => /^framework\/harness\/([^/]+)\//.exec(one)?.[1]);
-  if (from === undefined || to === undefined || isForTests(file)) return [];
-  const layer = HARNESS_LAYERS.findIndex((names) => names.includes(from));
-  if (
-    HARNESS_LAYERS.slice(0, layer + 1)
-      .flat()
-      .includes(to)
-  )
-    return [];
-  if (file === SETS_UP_A_RUN && to === 'run') return [];
-  return [`${file}: ${to}/ is not in the layer of ${from}/ or in an earlier one`];
+/** Reports an import against the order of a package's folders, or by a folder that has no place. */
+function checkFolderOrder(file: string, target: string): string[] {
+  const order = FOLDER_ORDERS[folderOf(file)];
+  const [from, to] = [file, target].map((one) => /^framework\/\w+\/([^/]+)\//.exec(one)?.[1]);
+  if (order === undefined || from === undefined || to === undefined) return [];
+  if (isForTests(file) || folderOf(target) !== folderOf(file)) return [];
+  const isLower = order.slice(0, order.indexOf(from) + 1).includes(to);
+  return isLower ? [] : [`${file}: ${to}/ does not come before ${from}/`];
 }
 
 const commandOf = (file: string): string | undefined => /^cli\/commands\/([^/.]+)/.exec(file)?.[1];
@@ -217,7 +191,7 @@ function checkDecisions(file: string, text: string): string[] {
   const found = /\b(?:worstExitCode|gradeOf|new SweepTally)\(/.exec(text);
   return found === null
     ? []
-    : [`${file}: ${found[0]}) decides a result, so it belongs in harness/`];
+    : [`${file}: ${found[0]}) decides a result, so it does not belong in report/`];
 }
 
 /** The folders that run only in Node.js, so that their files need no prefix. */
@@ -237,19 +211,28 @@ function checkPackage(file: string, specifier: string): string[] {
   return [`${file}: a file that imports '${specifier}' must be named node-*.ts`];
 }
 
+/** Returns the imports between project files, as pairs of paths. Those of tests do not count. */
+function edgesOf(texts: ReadonlyMap<string, string>): [file: string, target: string][] {
+  return [...texts]
+    .filter(([file]) => !isForTests(file))
+    .flatMap(([file, text]) =>
+      importsOf(file, text)
+        .filter((specifier) => specifier.startsWith('.'))
+        .map((one): [string, string] => [file, path.posix.join(path.posix.dirname(file), one)]),
+    );
+}
+
 /**
- * Finds an import cycle between the parts of the core, such as `sim/network` and `sim/node`. Type
- * imports count too, because a reader still has to understand all parts of such a cycle at once.
+ * Finds an import cycle between the parts of the core or of framework/, such as `sim/network` and
+ * `sim/node`. Type imports count too, because a reader still has to understand all parts of such a
+ * cycle at once.
  */
 function findCycle(texts: ReadonlyMap<string, string>): string | undefined {
-  const partOf = (file: string): string => file.split('/').slice(0, 2).join('/');
+  const partOf = (file: string): string => withoutParent(file).split('/').slice(0, 2).join('/');
+  const checked = [...texts].filter(([file]) => isCore(file) || file.startsWith('framework/'));
   const graph = new Map<string, Set<string>>();
-  for (const [file, text] of texts) {
-    if (isForTests(file) || !isCore(file)) continue;
-    for (const specifier of importsOf(file, text).filter((name) => name.startsWith('.'))) {
-      const target = path.posix.join(path.posix.dirname(file), specifier);
-      if (partOf(file) !== partOf(target)) connect(graph, partOf(file), partOf(target));
-    }
+  for (const [file, target] of edgesOf(new Map(checked))) {
+    if (partOf(file) !== partOf(target)) connect(graph, partOf(file), partOf(target));
   }
   return cycleIn(graph)?.join(' -> ');
 }
@@ -305,16 +288,20 @@ const clocks = /\b(?:timeoutMs|signal)\b/;
 
 /** Reports a linearizability check in a scenario that is limited by time instead of by steps. */
 function checkTimeless(file: string, text: string): string[] {
-  if (!['harness', 'systems', 'scenarios'].includes(folderOf(file)) || isTest(file)) return [];
+  if (![...upTo('loader'), 'systems', 'scenarios'].includes(folderOf(file))) return [];
+  if (isTest(file)) return [];
   const found = timed.exec(text) ?? (checks.test(text) ? clocks.exec(text) : null);
   if (found === null) return [];
   return [`${file}: use maxSteps instead of ${found[0]}: a verdict may not depend on the machine`];
 }
 
-/** Reports overlong lines, since oxfmt does not wrap comments or strings. URLs are exempt. */
+/** Matches a URL, or an import of one name, which oxfmt keeps on one line. */
+const UNBREAKABLE = /https?:|^import (type )?\{ \w+ \} from /;
+
+/** Reports overlong lines, since oxfmt does not wrap comments or strings. */
 function checkLineWidth(file: string, text: string): string[] {
   return text.split('\n').flatMap((line, index) => {
-    if (line.length <= MAX_COLUMNS || /https?:/.test(line)) return [];
+    if (line.length <= MAX_COLUMNS || UNBREAKABLE.test(line)) return [];
     return [`${file}:${index + 1}: ${line.length} columns, but the limit is ${MAX_COLUMNS}`];
   });
 }
@@ -364,9 +351,13 @@ describe('import rules', () => {
     ['raft/a.ts', `import '../kvsrv/index.ts';`, /raft\/ may import sim\/, but not/],
     ['shardkv/a/b.ts', `import '../../kvsrv/index.ts';`, undefined],
     ['kvsrv/a.ts', `import { z } from 'zod';`, /kvsrv\/ may not import 'zod'/],
-    ['framework/harness/run/a.ts', `import '../define/b.ts'; import 'zod';`, undefined],
-    ['framework/harness/run/a.ts', `import '../search/b.ts';`, /not in the layer of run/],
-    ['framework/harness/new/a.ts', `import '../define/b.ts';`, /not in the layer of new/],
+    [
+      'framework/harness/run/a.ts',
+      `import '../../definitions/define/b.ts'; import 'zod';`,
+      undefined,
+    ],
+    ['framework/harness/run/a.ts', `import '../search/b.ts';`, /does not come before run/],
+    ['framework/harness/new/a.ts', `import '../run/b.ts';`, /does not come before new/],
     ['framework/harness/run/a.ts', `import 'node:fs';`, /must be named node-\*.ts/],
     ['framework/harness/run/node-a.ts', `import 'node:fs';`, undefined],
     [
@@ -380,6 +371,8 @@ describe('import rules', () => {
       /but not 'scenarios/,
     ],
     ['framework/harness/run/a.test.ts', `import '../../../scenarios/catalogue.ts';`, undefined],
+    ['framework/harness/run/a.ts', `import '../../pack/b.ts';`, /but not 'framework\/pack/],
+    ['framework/harness/shrink/a.ts', `import '../run/b.ts';`, undefined],
     ['systems/chain/a.ts', `import '../../sim/b.ts'; import '../parts/c.ts';`, undefined],
     ['systems/chain/a.ts', `import '../../scenarios/b.ts';`, /but not 'scenarios/],
     ['framework/report/a.ts', `import '../../scenarios/catalogue.ts';`, /but not 'scenarios/],
@@ -395,7 +388,7 @@ describe('import rules', () => {
     ['cli/definitions/a.ts', `await import('../commands/b/c.ts');`, undefined],
     [
       'tools/viewer/a.tsx',
-      `import '../../framework/harness/define/b.ts'; import 'preact';`,
+      `import '../../framework/definitions/define/b.ts'; import 'preact';`,
       undefined,
     ],
     ['tools/viewer/a.ts', `import 'node:fs';`, /must be named node-\*.ts/],
@@ -417,6 +410,11 @@ describe('cycles', () => {
       'two folders',
       { 'sim/a/b.ts': `import '../c/d.ts';`, 'sim/c/e.ts': `import type { F } from '../a/f.ts';` },
       'sim/a -> sim/c -> sim/a',
+    ],
+    [
+      'a package of framework/',
+      { 'framework/go/a/b.ts': `import '../c.ts';`, 'framework/go/c.ts': `import './a/d.ts';` },
+      'go/a -> go/c.ts -> go/a',
     ],
     ['a test', { 'sim/a/b.ts': `import '../c/d.ts';`, 'sim/c/d.test.ts': `import '../a/b.ts';` }],
   ];
@@ -457,7 +455,7 @@ test.each([
 });
 
 test.each([
-  ['framework/report/a.ts', /belongs in harness/],
+  ['framework/report/a.ts', /does not belong in report/],
   ['framework/harness/a.ts', undefined],
 ])('an exit code that is computed in %s', (file, complaint) => {
   expectComplaint(checkDecisions(file, 'worstExitCode(codes)'), complaint);
@@ -485,7 +483,7 @@ describe('the project', () => {
     const complaints = files.flatMap((file) => check(file, fs.readFileSync(rooted(file), 'utf8')));
     expect(complaints).toEqual([]);
   });
-  test('has no cycle between the parts of the core', () => {
+  test('has no cycle between the parts of the core or of framework/', () => {
     const texts = files.map((file) => [file, fs.readFileSync(rooted(file), 'utf8')] as const);
     expect(findCycle(new Map(texts))).toBeUndefined();
   });

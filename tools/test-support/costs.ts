@@ -30,7 +30,7 @@ const LAB_BUDGETS = { quick: 250_000, slow: 1_000_000 };
 /** Linux reports CPU time in ticks of this length. */
 const TICK_MS = 10;
 
-// Every run appends to this file (see harness/run/node-host.ts), also in workers and children.
+// Every run appends to this file (see `nodeHost`), also in workers and children.
 const eventLog = path.join(tmpdir(), `faultlab-events-${process.pid}-${threadId}`);
 process.env['FAULTLAB_EVENT_LOG'] = eventLog;
 

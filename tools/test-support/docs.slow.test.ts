@@ -4,7 +4,7 @@ import path from 'node:path';
 import picomatch from 'picomatch';
 import { describe, expect, test } from 'vitest';
 import { folders } from '../../cli/folders.mjs';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 
 const root = path.join(import.meta.dirname, '../..');

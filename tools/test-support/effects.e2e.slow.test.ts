@@ -4,7 +4,7 @@ import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { withTempFolder } from '../bench/measure.ts';
 import { run } from '../../cli/testing/built-command.ts';
-import type { HistoryLine } from '../../framework/harness/define/history.ts';
+import type { HistoryLine } from '../../framework/definitions/define/history.ts';
 import { withCluster, type LabClusters } from '../testing/labs.ts';
 
 type Lab = Exclude<keyof LabClusters, 'kvsrv'>;

@@ -6,7 +6,7 @@ import { plant } from '../bench/explain/bugs.ts';
 import { withTempFolder } from '../bench/measure.ts';
 import { run } from '../../cli/testing/built-command.ts';
 import { hasGo } from '../../framework/go/testing/node-solutions.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { GOLDEN_CASES, type GoldenCase } from './golden-cases.ts';
 
 /** Undoes the settings of `setup.ts`, so that a report is the one that a user gets. */

@@ -1,8 +1,8 @@
 /** `npm run refresh`: records results again, and lists what changed and what needs a person. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
-import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
+import { ExitCode } from '../../framework/definitions/judge/exit-code.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 import { RECORDS } from './refresh-records.ts';
 import { packNamed } from './refresh-runs.ts';

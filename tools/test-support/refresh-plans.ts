@@ -1,11 +1,14 @@
 /** Keeps the saved plans of the known bugs up to date. */
 import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import type { Pack } from '../../framework/harness/pack/pack.ts';
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import { parseRegression, type Regression } from '../../framework/harness/files/regression-file.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
+import {
+  parseRegression,
+  type Regression,
+} from '../../framework/definitions/files/regression-file.ts';
 import { compareWithSaved } from '../../framework/harness/regression/saved-failure.ts';
-import { openPlan } from '../../framework/harness/define/stored-plan.ts';
+import { openPlan } from '../../framework/definitions/define/stored-plan.ts';
 import { writeRegression } from '../../framework/report/store/node-regression-file.ts';
 import { registry } from '../../scenarios/testing/caught.ts';
 import { isReadable } from '../../scenarios/testing/readable-plan.ts';

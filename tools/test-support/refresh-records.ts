@@ -2,8 +2,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { knownDigests } from '../../cli/commands/doctor/known-digests.ts';
-import type { Pack } from '../../framework/harness/pack/pack.ts';
-import { readLayer } from '../../framework/harness/user-code/node-layer-files.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
+import { readLayer } from '../../framework/loader/user-code/node-layer-files.ts';
 import { regressionFiles } from '../../framework/report/store/node-find-regressions.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 import { RAFT_LAYER } from '../../scenarios/lab3-raft/reference-layer.ts';

@@ -34,7 +34,7 @@ export const sourcesConfig: ViteUserConfig = {
   // The examples import the package by name. Resolve that name to the sources.
   resolve: {
     alias: [
-      alias(/^faultlab$/, 'framework/harness/core.ts'),
+      alias(/^faultlab$/, 'framework/authoring/core.ts'),
       alias(/^faultlab\/nodejs$/, 'framework/nodejs/index.ts'),
       alias(/^faultlab\/testing$/, 'tools/testing/index.ts'),
       alias(/^faultlab\/(scenarios|systems)$/, '$1/index.ts'),

@@ -3,11 +3,11 @@ import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { type FaultAction } from '../../sim/index.ts';
 import { packs } from '../../scenarios/catalogue.ts';
-import { parseParams } from '../../framework/harness/define/params.ts';
-import { parseFaults, parsePlan } from '../../framework/harness/files/plan-file.ts';
-import type { Intent, JsonObject, Plan } from '../../framework/harness/define/plan.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import { defineScenario } from '../../framework/harness/define/scenario.ts';
+import { parseParams } from '../../framework/definitions/define/params.ts';
+import { parseFaults, parsePlan } from '../../framework/definitions/files/plan-file.ts';
+import type { Intent, JsonObject, Plan } from '../../framework/definitions/define/plan.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import { defineScenario } from '../../framework/definitions/define/scenario.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import {
   bearableKinds,

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
-import { rejectUnknownOptions } from '../../framework/harness/define/misspelled.ts';
-import type { ClientPlan, Intent, JsonObject } from '../../framework/harness/define/plan.ts';
+import { rejectUnknownOptions } from '../../framework/definitions/define/misspelled.ts';
+import type { ClientPlan, Intent, JsonObject } from '../../framework/definitions/define/plan.ts';
 
 /** Options of {@link clientIntents}. */
 export interface ClientIntentsOptions {

@@ -1,8 +1,8 @@
 /** Tests each default of a user's scenario with a wrong program and the closest correct one. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { AutoFaults } from '../../framework/harness/define/auto-faults.ts';
-import { defineScenario, linearizable, type Scenario } from '../../framework/harness/index.ts';
+import type { AutoFaults } from '../../framework/definitions/define/auto-faults.ts';
+import { defineScenario, linearizable, type Scenario } from '../../framework/authoring/index.ts';
 import { nodeProgram, type NodeProgramOptions } from '../../framework/nodejs/index.ts';
 import { writeSources } from '../../framework/nodejs/testing/run-sources.ts';
 import { registerModel } from '../../porcupine-ts/index.ts';

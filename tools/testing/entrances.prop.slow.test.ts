@@ -6,11 +6,11 @@ import {
   linearizable,
   NO_ANSWER,
   NO_EFFECT,
-} from '../../framework/harness/core.ts';
-import type { Check } from '../../framework/harness/judge/check.ts';
-import { checkHistory, isTransactional } from '../../framework/harness/judge/check-history.ts';
-import { consistent, isolated } from '../../framework/harness/judge/levels.ts';
-import { asSingleRun, type RunResult } from '../../framework/harness/judge/result.ts';
+} from '../../framework/authoring/core.ts';
+import type { Check } from '../../framework/definitions/define/check.ts';
+import { checkHistory, isTransactional } from '../../framework/definitions/judge/check-history.ts';
+import { consistent, isolated } from '../../framework/definitions/judge/levels.ts';
+import { asSingleRun, type RunResult } from '../../framework/definitions/judge/result.ts';
 import { summarise } from '../../framework/harness/sweep/tally.ts';
 import {
   type AnyModel,

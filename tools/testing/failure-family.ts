@@ -1,7 +1,7 @@
 /** Groups the failures of a generated plan with those of the plans that it shrinks to. */
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
-import { FailureNumbers } from '../../framework/harness/judge/failure-key.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
+import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
+import { FailureNumbers } from '../../framework/definitions/judge/failure-key.ts';
 
 /** The failures of one generated plan and of the plans that it shrinks to. */
 export interface Family {

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import { defineScenario } from '../../framework/harness/define/scenario.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
+import { defineScenario } from '../../framework/definitions/define/scenario.ts';
 import { plans } from './plans.ts';
 import { runScenario } from './run-scenario.ts';
 

@@ -1,6 +1,6 @@
 /** Keeps fast-check from shrinking one failure into another. It accepts any failure by itself. */
 import * as fc from 'fast-check';
-import type { Plan } from '../../framework/harness/define/plan.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
 import { acceptCandidate, addCandidate, startFamily } from './failure-family.ts';
 import { toShrinks, type Shrinks } from './fast-check-versions.ts';
 

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { run } from '../../cli/testing/built-command.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import {
   faultlabMatchers,

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { rejectUnknownOptions } from '../../framework/harness/define/misspelled.ts';
+import { rejectUnknownOptions } from '../../framework/definitions/define/misspelled.ts';
 import type { FaultAction, Messages } from '../../sim/index.ts';
 
 /** The name of a kind of fault, as it appears in the `kind` field of a {@link FaultAction}. */

@@ -1,6 +1,6 @@
 import type { Model, Operation } from '../../porcupine-ts/index.ts';
-import type { HistoryLine } from '../../framework/harness/define/history.ts';
-import { isAsExpected } from '../../framework/harness/judge/result.ts';
+import type { HistoryLine } from '../../framework/definitions/define/history.ts';
+import { isAsExpected } from '../../framework/definitions/judge/result.ts';
 import { judgeHistory } from './judge-history.ts';
 import { assertionOf } from './node-assertion.ts';
 import { failureText, passText, resultOf, type Judged } from './node-failure-text.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { labScenario, loadImplementation, overSeeds } from './labs.ts';
 
 test.each([

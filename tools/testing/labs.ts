@@ -2,9 +2,9 @@
  * @module The part of `faultlab/testing` that a test of a lab solution needs. It starts quickly,
  *   because it leaves out the systems of the reading list, and only `faultsFor` loads fast-check.
  */
-import type { Pack } from '../../framework/harness/pack/pack.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 
 export { faultsFor } from './node-faults-for.ts';
 export { loadImplementation, withInvariants } from './node-loader.ts';

@@ -1,6 +1,6 @@
 /** Preserves the values that a failed assertion of Vitest, Chai or `node:assert` has compared. */
 import { inspect } from 'node:util';
-import { shortenMiddle } from '../../framework/harness/shorten.ts';
+import { shortenMiddle } from '../../framework/common/shorten.ts';
 
 /** The error of a failed assertion. Test runners show a diff of its two values. */
 export interface AssertionFailure extends Error {

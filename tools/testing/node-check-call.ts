@@ -1,10 +1,10 @@
 /** Validates the arguments of a test. An ignored argument usually makes a test pass. */
 import { inspect } from 'node:util';
-import { intendedName } from '../../framework/harness/define/misspelled.ts';
-import { partProblem } from '../../framework/harness/define/needed.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import { worldChoices } from '../../framework/harness/define/world-choices.ts';
-import { isScenario } from '../../framework/harness/user-code/exported-scenario.ts';
+import { intendedName } from '../../framework/definitions/define/misspelled.ts';
+import { partProblem } from '../../framework/definitions/define/needed.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import { worldChoices } from '../../framework/definitions/define/world-choices.ts';
+import { isScenario } from '../../framework/loader/user-code/exported-scenario.ts';
 import type { CodeUnderTest } from './node-code-under-test.ts';
 import { warnOnce } from './node-warning.ts';
 

@@ -1,8 +1,8 @@
 /** Runs the body of `withCluster`, and notices the misuses that would make it hang or pass. */
 import { stripVTControlCharacters } from 'node:util';
 import { describeThrown } from '../../sim/index.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
-import { shortenMiddle } from '../../framework/harness/shorten.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
+import { shortenMiddle } from '../../framework/common/shorten.ts';
 import {
   describeCall,
   END,

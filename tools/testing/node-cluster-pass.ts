@@ -1,9 +1,9 @@
 /** Finds out what a passing run of `withCluster` did not test. */
 import { describeFault, type FaultAction } from '../../sim/index.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { idleNamedFaults } from '../../framework/harness/experiment/named-faults.ts';
-import { unmetFault, type RunResult } from '../../framework/harness/judge/result.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { unmetFault, type RunResult } from '../../framework/definitions/judge/result.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import type { Session } from '../../scenarios/driven/session.ts';
 import { isPaced, type ClusterOptions } from './cluster-plan.ts';

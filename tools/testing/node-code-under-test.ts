@@ -1,9 +1,9 @@
 /** Turns a test's choice of code into the implementation that a scenario runs. */
-import { ours, type Implementation } from '../../framework/harness/define/implementation.ts';
-import type { PlanCode } from '../../framework/harness/define/plan.ts';
-import type { Layers, Scenario } from '../../framework/harness/define/scenario.ts';
-import { bindLayers, matchLayers } from '../../framework/harness/user-code/bind-layers.ts';
-import type { UserCode } from '../../framework/harness/user-code/node-user-code.ts';
+import { ours, type Implementation } from '../../framework/definitions/define/implementation.ts';
+import type { PlanCode } from '../../framework/definitions/define/plan.ts';
+import type { Layers, Scenario } from '../../framework/definitions/define/scenario.ts';
+import { bindLayers, matchLayers } from '../../framework/loader/user-code/bind-layers.ts';
+import type { UserCode } from '../../framework/loader/user-code/node-user-code.ts';
 import { loadedFileOf } from './node-loader.ts';
 import { warnOnce } from './node-warning.ts';
 

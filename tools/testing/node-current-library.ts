@@ -4,8 +4,8 @@ import type * as inspector from 'node:inspector';
 import { createRequire } from 'node:module';
 import { sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { labStateWarning, updateBuild } from '../../framework/harness/files/node-clone.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { labStateWarning, updateBuild } from '../../framework/common/node-clone.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 
 /**
  * Builds the library if it is out of date. The labs are loaded on demand, so they are usually

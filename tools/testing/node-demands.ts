@@ -3,8 +3,8 @@ import {
   addSituations,
   missedSituations,
   stillUnmet,
-} from '../../framework/harness/judge/situations.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+} from '../../framework/definitions/judge/situations.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { vitestWorker, type VitestTask } from './node-vitest.ts';
 import { warnOnce } from './node-warning.ts';
 

@@ -1,8 +1,8 @@
 /** Adds the explanation of a saved failure to the error of a test. */
 import { spawnSync } from 'node:child_process';
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
-import { runningBuild } from '../../framework/harness/files/node-clone.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
+import { runningBuild } from '../../framework/common/node-clone.ts';
 import { UNASKED } from '../../framework/harness/job/shown-code.ts';
 
 /** Returns true if a plan runs code of which a report can show an excerpt. */

@@ -1,10 +1,10 @@
 /** Generates the faults of a `withCluster` property. */
 import { createRequire } from 'node:module';
 import type { Arbitrary } from 'fast-check';
-import { withoutAlias } from '../../framework/harness/define/lab-alias.ts';
-import { unknownNameProblem } from '../../framework/harness/define/needed.ts';
+import { withoutAlias } from '../../framework/definitions/define/lab-alias.ts';
+import { unknownNameProblem } from '../../framework/definitions/define/needed.ts';
 import { MAX_COVERED_DRIFT_PPM } from '../../framework/harness/experiment/fault-effects.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
 import type { PacedFault } from '../../scenarios/driven/paced-faults.ts';
 import type { LabClusters } from './with-cluster.ts';
 

@@ -10,8 +10,8 @@ import {
   LOOK_MS,
   realTimeMs,
   ThreadTime,
-} from '../../framework/harness/workers/node-thread-time.ts';
-import { WatchdogReader } from '../../framework/harness/workers/node-watchdog.ts';
+} from '../../framework/loader/workers/node-thread-time.ts';
+import { WatchdogReader } from '../../framework/loader/workers/node-watchdog.ts';
 
 /** The data that the watcher is started with. All arrays have one element in shared memory. */
 export interface WatcherData {

@@ -7,17 +7,17 @@ import { threadId, Worker } from 'node:worker_threads';
 import type * as esbuild from 'esbuild';
 import { leaveAllGuards, type Host, type World } from '../../sim/index.ts';
 import { isDebugged } from '../../framework/nodejs/load/is-debugged.ts';
-import type { Finding } from '../../framework/harness/judge/verdict.ts';
+import type { Finding } from '../../framework/definitions/define/verdict.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import type { RunOptions } from '../../framework/harness/run/run-plan.ts';
-import { killedFinding, outOfTimeFinding } from '../../framework/harness/workers/killed-run.ts';
-import { ownFunctionsIn, withinStep } from '../../framework/harness/workers/node-own-sources.ts';
-import { realTimeMs } from '../../framework/harness/workers/node-thread-time.ts';
+import { killedFinding, outOfTimeFinding } from '../../framework/loader/workers/killed-run.ts';
+import { ownFunctionsIn, withinStep } from '../../framework/loader/workers/node-own-sources.ts';
+import { realTimeMs } from '../../framework/loader/workers/node-thread-time.ts';
 import {
   watchdogMemory,
   WatchdogReader,
   WatchdogWriter,
-} from '../../framework/harness/workers/node-watchdog.ts';
+} from '../../framework/loader/workers/node-watchdog.ts';
 import type { WatcherData } from './node-hang-watcher.ts';
 import type { TestCall } from './node-test-runner.ts';
 import { memoryUse, ThreadLimits, type MemoryUse } from './node-thread-limits.ts';

@@ -1,17 +1,17 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { readText } from '../../framework/harness/files/node-read-text.ts';
-import { parsePlanOrRegression } from '../../framework/harness/files/regression-file.ts';
-import { FailureNumbers } from '../../framework/harness/judge/failure-key.ts';
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { readText } from '../../framework/common/node-read-text.ts';
+import { parsePlanOrRegression } from '../../framework/definitions/files/regression-file.ts';
+import { FailureNumbers } from '../../framework/definitions/judge/failure-key.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import { planHash, pointTo, runFolder } from '../../framework/report/store/node-output-folder.ts';
 import { runOrigin } from '../../framework/report/store/node-run-origin.ts';
 import { familyOf } from './failure-family.ts';
 import type { VitestTask } from './node-vitest.ts';
-import { planText } from '../../framework/harness/define/stored-values.ts';
-import { writeFile } from '../../framework/harness/files/node-write-file.ts';
+import { planText } from '../../framework/definitions/define/stored-values.ts';
+import { writeFile } from '../../framework/common/node-write-file.ts';
 
 /**
  * Returns a short name that no other test has. Only Vitest says which test is running. Elsewhere,

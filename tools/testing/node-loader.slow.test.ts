@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { defineScenario } from '../../framework/harness/index.ts';
+import { defineScenario } from '../../framework/authoring/index.ts';
 import { writeSources } from '../../framework/nodejs/testing/run-sources.ts';
 import type { Env, Program } from '../../sim/index.ts';
 import { loadImplementation, loadScenario, overSeeds, runScenario } from './index.ts';

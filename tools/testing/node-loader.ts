@@ -1,27 +1,27 @@
 /** Gives tests the loader of the `faultlab` command, which bundles code and simulates Node.js. */
-import { ours, type Implementation } from '../../framework/harness/define/implementation.ts';
-import type { PlanCode } from '../../framework/harness/define/plan.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import { addInvariants } from '../../framework/harness/define/add-invariants.ts';
+import { ours, type Implementation } from '../../framework/definitions/define/implementation.ts';
+import type { PlanCode } from '../../framework/definitions/define/plan.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import { addInvariants } from '../../framework/definitions/define/add-invariants.ts';
 import type { LabInvariant } from '../../sim/index.ts';
-import { builtins } from '../../framework/harness/user-code/builtins.ts';
-import { scenarioOf } from '../../framework/harness/user-code/exported-scenario.ts';
-import { loadUserFolder } from '../../framework/harness/user-code/node-user-folder.ts';
+import { builtins } from '../../framework/loader/user-code/builtins.ts';
+import { scenarioOf } from '../../framework/loader/user-code/exported-scenario.ts';
+import { loadUserFolder } from '../../framework/loader/user-code/node-user-folder.ts';
 import {
   loadTarget,
   scenarioStateWarning,
   type LoadSpec,
-} from '../../framework/harness/load/node-load-target.ts';
-import { loadUserCode, type UserCode } from '../../framework/harness/user-code/node-user-code.ts';
-import { UserCodeError } from '../../framework/harness/judge/user-code-error.ts';
+} from '../../framework/loader/load/node-load-target.ts';
+import { loadUserCode, type UserCode } from '../../framework/loader/user-code/node-user-code.ts';
+import { UserCodeError } from '../../framework/common/user-code-error.ts';
 import { callerFile } from '../../framework/nodejs/runtime/call-sites.ts';
 import { withinLimits } from './node-hang.ts';
 import { findPath } from './node-paths.ts';
 import { withRunnerImports } from './node-runner-imports.ts';
 import { reportingFiles } from './node-vitest-files.ts';
 import { warnOnce } from './node-warning.ts';
-import { isFolder } from '../../framework/harness/user-code/node-source-folder.ts';
+import { isFolder } from '../../framework/loader/user-code/node-source-folder.ts';
 import { courseLayers } from '../../scenarios/lab-components.ts';
 
 /** The file behind each result of `loadImplementation` and `loadScenario`. */

@@ -1,13 +1,13 @@
 /** Finds the files in which a test's scenario was defined. */
 import { fileURLToPath } from 'node:url';
-import { originOf } from '../../framework/harness/define/origin.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import { stackPlaces } from '../../framework/harness/record/stack-places.ts';
-import { isInBundle } from '../../framework/harness/user-code/user-code.ts';
+import { originOf } from '../../framework/definitions/define/origin.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import { stackPlaces } from '../../framework/definitions/recording/stack-places.ts';
+import { isInBundle } from '../../framework/loader/user-code/user-code.ts';
 import { bundlesOf } from './node-loader.ts';
 
 /** The folders of Faultlab's own scenarios and of the functions that define scenarios. */
-const OWN = ['framework/harness', 'scenarios', 'systems'].map((folder) =>
+const OWN = ['framework', 'scenarios', 'systems'].map((folder) =>
   fileURLToPath(new URL(`../../${folder}/`, import.meta.url)),
 );
 

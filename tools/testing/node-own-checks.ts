@@ -1,10 +1,10 @@
 /** Finds the checks that a test has added to a scenario, without which a replay would pass. */
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import { identityOf } from '../../framework/harness/judge/result.ts';
-import { fromHere } from '../../framework/harness/regression/node-code-paths.ts';
-import { isTestFile } from '../../framework/harness/regression/node-moved-scenario.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import { identityOf } from '../../framework/definitions/judge/result.ts';
+import { fromHere } from '../../framework/loader/load/node-code-paths.ts';
+import { isTestFile } from '../../framework/loader/load/node-moved-scenario.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
-import { loadUserInvariants } from '../../framework/harness/user-code/node-user-invariants.ts';
+import { loadUserInvariants } from '../../framework/loader/user-code/node-user-invariants.ts';
 import type { LabInvariant } from '../../sim/index.ts';
 import type { CodeUnderTest } from './node-code-under-test.ts';
 import { loadCode } from './node-loader.ts';

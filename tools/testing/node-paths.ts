@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { fromHere, projectOf } from '../../framework/harness/regression/node-code-paths.ts';
+import { fromHere, projectOf } from '../../framework/loader/load/node-code-paths.ts';
 import { warnOnce } from './node-warning.ts';
 
 /**

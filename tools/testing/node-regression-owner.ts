@@ -1,13 +1,13 @@
 /** Decides which of several scenarios with the same name a regression belongs to. */
 import { existsSync, realpathSync } from 'node:fs';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import type { Regression } from '../../framework/harness/files/regression-file.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { Regression } from '../../framework/definitions/files/regression-file.ts';
 import {
   fromHere,
   movedScenarioFile,
   savedPath,
-} from '../../framework/harness/regression/node-code-paths.ts';
-import { definesScenario } from '../../framework/harness/regression/node-moved-scenario.ts';
+} from '../../framework/loader/load/node-code-paths.ts';
+import { definesScenario } from '../../framework/loader/load/node-moved-scenario.ts';
 import { loadCode, loadedFileOf, specOf } from './node-loader.ts';
 import { originFilesOf } from './node-origin.ts';
 import { warnOnce } from './node-warning.ts';

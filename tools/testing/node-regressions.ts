@@ -1,15 +1,15 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import type { AutoFaults } from '../../framework/harness/define/auto-faults.ts';
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import { FileError } from '../../framework/harness/files/file-error.ts';
-import { readText } from '../../framework/harness/files/node-read-text.ts';
+import type { AutoFaults } from '../../framework/definitions/define/auto-faults.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import { FileError } from '../../framework/common/file-error.ts';
+import { readText } from '../../framework/common/node-read-text.ts';
 import {
   parsePlanOrRegression,
   type TestSettings,
-} from '../../framework/harness/files/regression-file.ts';
-import { isAsExpected } from '../../framework/harness/judge/result.ts';
+} from '../../framework/definitions/files/regression-file.ts';
+import { isAsExpected } from '../../framework/definitions/judge/result.ts';
 import { checkFixed } from '../../framework/harness/regression/check-fixed.ts';
 import { misfitTexts } from '../../framework/harness/regression/misfits.ts';
 import {
@@ -17,10 +17,10 @@ import {
   movedScenarioFile,
   rejectPlanOfCopy,
   savedPath,
-} from '../../framework/harness/regression/node-code-paths.ts';
-import { conflictingSetting, isRuledOut } from '../../framework/harness/regression/ownership.ts';
+} from '../../framework/loader/load/node-code-paths.ts';
+import { conflictingSetting, isRuledOut } from './ownership.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
-import { userFile } from '../../framework/harness/user-code/node-user-code.ts';
+import { userFile } from '../../framework/loader/user-code/node-user-code.ts';
 import { isRefusal } from '../../framework/harness/shrink/trial-run.ts';
 import { callerFile } from '../../framework/nodejs/runtime/call-sites.ts';
 import { quoted } from '../../framework/report/shell-word.ts';

@@ -5,8 +5,8 @@
 import { createHook } from 'node:async_hooks';
 import { setTimeout } from 'node:timers';
 import { isDebugged } from '../../framework/nodejs/load/is-debugged.ts';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
-import { signatureOf } from '../../framework/harness/judge/verdict.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
+import { signatureOf } from '../../framework/definitions/define/verdict.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import { runningNode } from '../../framework/nodejs/running-node.ts';
 

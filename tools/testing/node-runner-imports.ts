@@ -6,7 +6,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
-import { UserCodeError } from '../../framework/harness/judge/user-code-error.ts';
+import { UserCodeError } from '../../framework/common/user-code-error.ts';
 import { onImports, type BundledImport } from '../../framework/nodejs/runtime/inputs.ts';
 import { packageOf } from '../../framework/nodejs/runtime/call-sites.ts';
 import { vitestWorker } from './node-vitest.ts';

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { RunResult } from '../../framework/harness/judge/result.ts';
-import { realTimeMs, ThreadTime } from '../../framework/harness/workers/node-thread-time.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
+import { realTimeMs, ThreadTime } from '../../framework/loader/workers/node-thread-time.ts';
 import { SearchBudget } from './node-search-budget.ts';
 import { TestCall } from './node-test-runner.ts';
 

@@ -1,11 +1,11 @@
-import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import {
   clocksOf,
   LOOK_MS,
   realTimeMs,
   systemThreadId,
   ThreadTime,
-} from '../../framework/harness/workers/node-thread-time.ts';
+} from '../../framework/loader/workers/node-thread-time.ts';
 import { TestCall } from './node-test-runner.ts';
 
 /**

@@ -12,9 +12,9 @@ import {
   Worker,
   type MessagePort,
 } from 'node:worker_threads';
-import { worldChoicesOf } from '../../framework/harness/define/world-choices.ts';
-import { availableCores } from '../../framework/harness/workers/node-cores.ts';
-import { realTimeMs } from '../../framework/harness/workers/node-thread-time.ts';
+import { worldChoicesOf } from '../../framework/definitions/define/world-choices.ts';
+import { availableCores } from '../../framework/loader/workers/node-cores.ts';
+import { realTimeMs } from '../../framework/loader/workers/node-thread-time.ts';
 import { builtBundles, type BuiltBundles } from '../../framework/nodejs/load/compiled-bundle.ts';
 import { isDebugged } from '../../framework/nodejs/load/is-debugged.ts';
 import { loadedFileOf } from './node-loader.ts';

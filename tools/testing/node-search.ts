@@ -1,11 +1,11 @@
 /** Divides the search of a property test into numbered parts, which any thread can run. */
 import type * as fc from 'fast-check';
 import { Streams } from '../../sim/index.ts';
-import type { AutoFaults } from '../../framework/harness/define/auto-faults.ts';
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import type { SearchExtent } from '../../framework/harness/define/search-extent.ts';
-import { isAsExpected } from '../../framework/harness/judge/result.ts';
+import type { AutoFaults } from '../../framework/definitions/define/auto-faults.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { SearchExtent } from '../../framework/definitions/define/search-extent.ts';
+import { isAsExpected } from '../../framework/definitions/judge/result.ts';
 import {
   isDiskChosen,
   startOfSearch,

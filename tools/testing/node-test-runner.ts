@@ -7,8 +7,8 @@ import { updateLibrary } from './node-current-library.ts';
 import {
   adaptAssertions,
   runningVitest,
-} from '../../framework/harness/user-code/node-vitest-module.ts';
-import { realTimeMs } from '../../framework/harness/workers/node-thread-time.ts';
+} from '../../framework/loader/user-code/node-vitest-module.ts';
+import { realTimeMs } from '../../framework/loader/workers/node-thread-time.ts';
 import { reportingFiles } from './node-vitest-files.ts';
 import { callingTask, isConcurrent, timeLeftMs, type VitestTask } from './node-vitest.ts';
 

@@ -9,7 +9,7 @@ import {
   MEMORY_MB,
   memoryExcess,
   type Excess,
-} from '../../framework/harness/workers/node-limits.ts';
+} from '../../framework/loader/workers/node-limits.ts';
 
 /** The share of the free heap that the code may fill. V8 aborts the process if the heap is full. */
 const HEAP_SHARE = 0.55;

@@ -1,7 +1,7 @@
 /** Adds the timeline of a failure to the error of a test. */
 import type { TracedFailure } from '../../framework/explain/timeline/timeline.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import { identityOf } from '../../framework/harness/judge/result.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import { identityOf } from '../../framework/definitions/judge/result.ts';
 import type { RunOptions } from '../../framework/harness/run/run-plan.ts';
 import { failureTimelineLines } from '../../framework/report/text/failure-timeline.ts';
 import { Trace } from '../../sim/index.ts';

@@ -4,7 +4,7 @@ import type { Profiler } from 'node:inspector';
 import { Session } from 'node:inspector/promises';
 import { pathToFileURL } from 'node:url';
 import { describeThrown } from '../../sim/index.ts';
-import { installedVitest } from '../../framework/harness/user-code/node-vitest-module.ts';
+import { installedVitest } from '../../framework/loader/user-code/node-vitest-module.ts';
 import { onScript, type BundleScript } from '../../framework/nodejs/load/bundle-script.ts';
 import { packageOf } from '../../framework/nodejs/runtime/call-sites.ts';
 import { countsBySource, rangesOf, type SourceCounts } from './node-bundle-coverage.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from 'vitest';
-import { realTimeMs } from '../../framework/harness/workers/node-thread-time.ts';
+import { realTimeMs } from '../../framework/loader/workers/node-thread-time.ts';
 import { timeLeftMs, vitestWorker } from './node-vitest.ts';
 
 let hookEndMs = 0;

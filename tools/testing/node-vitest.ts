@@ -3,8 +3,8 @@
  * users of other test runners.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { realTimeMs } from '../../framework/harness/workers/node-thread-time.ts';
-import { runningVitest } from '../../framework/harness/user-code/node-vitest-module.ts';
+import { realTimeMs } from '../../framework/loader/workers/node-thread-time.ts';
+import { runningVitest } from '../../framework/loader/user-code/node-vitest-module.ts';
 
 /** The parts of a test, suite or file that are used here. */
 export interface VitestTask {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { packs } from '../../scenarios/catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
 import { overSeeds, runScenario, SeedsFailed } from './index.ts';
 
 const registry = new Registry(packs);

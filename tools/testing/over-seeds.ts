@@ -1,7 +1,7 @@
-import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
-import { worldChoices } from '../../framework/harness/define/world-choices.ts';
-import { parseSeeds, seedsIn } from '../../framework/harness/define/seed-range.ts';
+import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import { worldChoices } from '../../framework/definitions/define/world-choices.ts';
+import { parseSeeds, seedsIn } from '../../framework/definitions/define/seed-range.ts';
 import { belowBounds, type SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import { messagesRow, summarise } from '../../framework/harness/sweep/tally.ts';
 import { counted } from '../../framework/report/text/run.ts';

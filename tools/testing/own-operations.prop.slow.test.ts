@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Intent } from '../../framework/harness/define/plan.ts';
+import type { Intent } from '../../framework/definitions/define/plan.ts';
 import { checkOperations, versionedKvModel } from '../../porcupine-ts/index.ts';
 import { clientIntents, plans, runScenario } from './index.ts';
 import { labScenario } from './labs.ts';

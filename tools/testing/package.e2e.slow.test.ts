@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { packs } from '../../scenarios/catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
+import { Registry } from '../../framework/pack/registry.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { failureText } from './node-failure-text.ts';
 import { runScenario } from './run-scenario.ts';

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { z } from 'zod';
-import { ParamsError, storedParams } from '../../framework/harness/define/params.ts';
-import type { Json, JsonObject } from '../../framework/harness/define/plan.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { ParamsError, storedParams } from '../../framework/definitions/define/params.ts';
+import type { Json, JsonObject } from '../../framework/definitions/define/plan.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 
 /** The maximum number of neighbours of an invalid integer that are tried. */
 const MAX_STEPS = 1000;

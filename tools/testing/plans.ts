@@ -5,10 +5,10 @@ import {
   type ClientPlan,
   type JsonObject,
   type Plan,
-} from '../../framework/harness/define/plan.ts';
-import type { Scenario } from '../../framework/harness/define/scenario.ts';
+} from '../../framework/definitions/define/plan.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
-import { isPremise, simplestProfile } from '../../framework/harness/define/premises.ts';
+import { isPremise, simplestProfile } from '../../framework/definitions/define/premises.ts';
 import { plannedPremises } from '../../framework/harness/run/planned-premises.ts';
 import { drawn } from './drawn.ts';
 import { keepingFailure } from './failure-keeping.ts';

@@ -1,8 +1,8 @@
 /** Checks valid and bad histories in each layout that the reader accepts, by every way in. */
 import { expect, test } from 'vitest';
-import { checkHistory } from '../../framework/harness/judge/check-history.ts';
-import { doubtsIn } from '../../framework/harness/judge/history-messages.ts';
-import { readHistoryFile } from '../../framework/harness/judge/read-history-file.ts';
+import { checkHistory } from '../../framework/definitions/judge/check-history.ts';
+import { doubtsIn } from '../../framework/definitions/judge/history-messages.ts';
+import { readHistoryFile } from '../../framework/definitions/judge/read-history-file.ts';
 import { openRecorded } from '../../porcupine-ts/formats/recorded/recorded-file.ts';
 import {
   checkOperations,

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { Trace } from '../../sim/index.ts';
 import { packs } from '../../scenarios/catalogue.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import { defineScenario } from '../../framework/harness/define/scenario.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import { defineScenario } from '../../framework/definitions/define/scenario.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { runScenario } from './index.ts';
 

@@ -2,9 +2,9 @@
 /* oxlint-disable no-await-in-loop -- a user makes one move after the other */
 import type { Page } from 'playwright-core';
 import { beforeAll, expect, test } from 'vitest';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import { attemptSpec, type Challenge } from '../../framework/harness/pack/challenge.ts';
-import { executeSpec } from '../../framework/harness/live/execute-spec.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import { attemptSpec, type Challenge } from '../../framework/pack/challenge.ts';
+import { executeSpec } from '../../framework/loader/live/execute-spec.ts';
 import {
   DEFAULT_DELAY_MS,
   isMessageMove,
@@ -12,8 +12,8 @@ import {
   type Move,
   type PartitionMove,
   type RequestMove,
-} from '../../framework/harness/pack/moves.ts';
-import { parseRunSpec } from '../../framework/harness/live/parse-run-spec.ts';
+} from '../../framework/pack/moves.ts';
+import { parseRunSpec } from '../../framework/loader/live/parse-run-spec.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { clusterViewOf } from '../../framework/report/cluster/default-view.ts';
 import { packs } from '../../scenarios/catalogue.ts';

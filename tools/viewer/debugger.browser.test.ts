@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { problemsIn, RULES } from './testing/node-axe.ts';
 import { folderWith } from './testing/node-own-code.ts';
 import { describePages } from './testing/node-pages.ts';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import type { Pack } from '../../framework/harness/pack/pack.ts';
-import { Registry } from '../../framework/harness/pack/registry.ts';
-import { attemptSpec } from '../../framework/harness/pack/challenge.ts';
-import { executeSpec } from '../../framework/harness/live/execute-spec.ts';
-import { isPlayable, playgroundSpec } from '../../framework/harness/live/playground-spec.ts';
-import type { RunSpec } from '../../framework/harness/pack/run-spec.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
+import { Registry } from '../../framework/pack/registry.ts';
+import { attemptSpec } from '../../framework/pack/challenge.ts';
+import { executeSpec } from '../../framework/loader/live/execute-spec.ts';
+import { isPlayable, playgroundSpec } from '../../framework/loader/live/playground-spec.ts';
+import type { RunSpec } from '../../framework/pack/run-spec.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { workerScript } from '../../framework/report/page/node-html-page.ts';
 import { CORE_SCRIPT } from '../../framework/report/page/playground-config.ts';

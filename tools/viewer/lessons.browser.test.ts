@@ -2,8 +2,8 @@
 /* oxlint-disable no-await-in-loop -- a reader takes one step after the other */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
-import type { Lesson, LessonStep } from '../../framework/harness/pack/lesson.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
+import type { Lesson, LessonStep } from '../../framework/pack/lesson.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 import { legibilityProblems } from './testing/legibility.ts';
 import { problemsIn, RULES } from './testing/node-axe.ts';

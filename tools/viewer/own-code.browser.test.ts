@@ -4,7 +4,7 @@ import { get } from 'node:http';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { folderWith, serve } from './testing/node-own-code.ts';
 import { describePages, TIMEOUT_MS } from './testing/node-pages.ts';
 import { clickButton, waitForText } from './testing/node-playground.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { RecordedEvent, Recording } from '../../framework/harness/record/recording.ts';
+import type { RecordedEvent, Recording } from '../../framework/definitions/recording/recording.ts';
 import { problemsIn, RULES } from './testing/node-axe.ts';
 import { describePages } from './testing/node-pages.ts';
 import { reportOf } from './testing/recorded.ts';

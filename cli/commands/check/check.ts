@@ -10,21 +10,21 @@ import {
   type HistoryWarning,
   type Operation,
 } from '../../../porcupine-ts/index.ts';
-import { FileError } from '../../../framework/harness/files/file-error.ts';
+import { FileError } from '../../../framework/common/file-error.ts';
 import {
   checkHistory,
   type HistoryOutcome,
   levelsOf,
   lineOf,
-} from '../../../framework/harness/judge/check-history.ts';
+} from '../../../framework/definitions/judge/check-history.ts';
 import {
   duplicateWarnings,
   checkerWarnings,
-} from '../../../framework/harness/judge/history-messages.ts';
-import { ExitCode, exitCodeOfVerdict } from '../../../framework/harness/judge/exit-code.ts';
+} from '../../../framework/definitions/judge/history-messages.ts';
+import { ExitCode, exitCodeOfVerdict } from '../../../framework/definitions/judge/exit-code.ts';
 import type { PicturedHistory } from '../../../framework/report/page/judged-page.ts';
 import { visible } from '../../../framework/report/fold.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { nameOfInput, openHistory } from './history-input.ts';
 import { withInitialState, modelNamed, modelOfFile, parseState } from './model.ts';
@@ -33,8 +33,8 @@ import { SearchLimits } from './search-limits.ts';
 import { EVENTUAL_WORKLOADS, workloadNotes } from './workload-notes.ts';
 import { clockNotes } from './clock-notes.ts';
 import { initialNotes } from './initial-notes.ts';
-import { readHistoryFile } from '../../../framework/harness/judge/read-history-file.ts';
-import { savedReading, withPending } from '../../../framework/harness/judge/run-reading.ts';
+import { readHistoryFile } from '../../../framework/definitions/judge/read-history-file.ts';
+import { savedReading, withPending } from '../../../framework/definitions/judge/run-reading.ts';
 import {
   type OpenedFile,
   openRecorded,

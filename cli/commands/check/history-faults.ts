@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Annotation, HistoryLineMetadata, Operation } from '../../../porcupine-ts/index.ts';
-import { FileError } from '../../../framework/harness/files/file-error.ts';
-import { readText } from '../../../framework/harness/files/node-read-text.ts';
-import { parseTrace } from '../../../framework/harness/files/trace-file.ts';
+import { FileError } from '../../../framework/common/file-error.ts';
+import { readText } from '../../../framework/common/node-read-text.ts';
+import { parseTrace } from '../../../framework/definitions/files/trace-file.ts';
 import { faultSpans } from '../../../framework/explain/trace/fault-spans.ts';
 
 /** The name of the row in which the page shows faults. */

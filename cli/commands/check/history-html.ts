@@ -1,8 +1,8 @@
 /** Writes the page of `check --html`. This module is imported only if that option is given. */
 import { basename } from 'node:path';
 import type { Annotation } from '../../../porcupine-ts/index.ts';
-import { FileError } from '../../../framework/harness/files/file-error.ts';
-import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
+import { FileError } from '../../../framework/common/file-error.ts';
+import { writeFile } from '../../../framework/common/node-write-file.ts';
 import { judgedPage, type PicturedHistory } from '../../../framework/report/page/judged-page.ts';
 import { htmlPage } from '../../../framework/report/page/node-html-page.ts';
 import { spelled } from '../../../framework/report/text/words.ts';

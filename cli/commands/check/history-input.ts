@@ -1,7 +1,7 @@
 import { startingWith } from '../../../porcupine-ts/formats/lines.ts';
-import { TextPieces, textPieces } from '../../../framework/harness/files/node-read-text.ts';
-import { FileError } from '../../../framework/harness/files/file-error.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { TextPieces, textPieces } from '../../../framework/common/node-read-text.ts';
+import { FileError } from '../../../framework/common/file-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { setIdle } from '../../terminal/progress.ts';
 
 /** Returns the name of a history file for use in messages. */

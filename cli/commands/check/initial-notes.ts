@@ -2,7 +2,7 @@ import {
   isTransactional,
   lineOf,
   type HistoryOutcome,
-} from '../../../framework/harness/judge/check-history.ts';
+} from '../../../framework/definitions/judge/check-history.ts';
 import {
   checkOperations,
   rwRegisterModel,

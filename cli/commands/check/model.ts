@@ -16,10 +16,10 @@ import {
 import {
   type HistoryRequest,
   isTransactional,
-} from '../../../framework/harness/judge/check-history.ts';
-import { defaultModelName } from '../../../framework/harness/judge/model-of-format.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
-import { headerOf } from '../../../framework/harness/judge/run-reading.ts';
+} from '../../../framework/definitions/judge/check-history.ts';
+import { defaultModelName } from '../../../framework/definitions/judge/model-of-format.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
+import { headerOf } from '../../../framework/definitions/judge/run-reading.ts';
 
 const BUILT_IN: Readonly<Record<string, AnyModel>> = { ...models, ...transactionModels };
 
@@ -47,7 +47,7 @@ function builtInModel(name: string): AnyModel {
 }
 
 async function ownModel(path: string): Promise<AnyModel> {
-  const { loadUserCode } = await import('../../../framework/harness/user-code/node-user-code.ts');
+  const { loadUserCode } = await import('../../../framework/loader/user-code/node-user-code.ts');
   const { userModules } = await import('../../../scenarios/node-catalogue.ts');
   const exported = Object.values((await loadUserCode(path, userModules)).load());
   const found = [...new Set(exported)].filter(isModel);

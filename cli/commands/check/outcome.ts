@@ -11,7 +11,7 @@ import {
   type HistoryOutcome,
   isTransactional,
   lineOf,
-} from '../../../framework/harness/judge/check-history.ts';
+} from '../../../framework/definitions/judge/check-history.ts';
 import {
   describeAmbiguity,
   describeBottleneck,
@@ -22,7 +22,7 @@ import {
   describeWarning,
   doubtsIn,
   duplicateWarnings,
-} from '../../../framework/harness/judge/history-messages.ts';
+} from '../../../framework/definitions/judge/history-messages.ts';
 import { visible } from '../../../framework/report/fold.ts';
 import { counted, verdictText, wrap } from '../../../framework/report/text/words.ts';
 import { textWidth } from '../../../framework/report/text/node-width.ts';

@@ -1,5 +1,5 @@
 import type { LevelLimits } from '../../../porcupine-ts/index.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { ProgressLine } from '../../terminal/progress.ts';
 import { decimal, durationMs } from '../../../framework/harness/experiment/amounts.ts';
 

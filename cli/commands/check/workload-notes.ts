@@ -1,7 +1,7 @@
 /** Keeps a violation of linearizability from being blamed on a workload that never promised it. */
 import path from 'node:path';
 import type { AnyModel, HistoryWarning } from '../../../porcupine-ts/index.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 
 export const EVENTUAL_WORKLOADS: string =
   "Faultlab cannot check Maelstrom's g-set, g-counter and pn-counter workloads, which promise " +

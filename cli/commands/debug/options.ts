@@ -1,6 +1,6 @@
 import { durationUs } from '../../../framework/harness/experiment/amounts.ts';
 import type { SubjectOptions } from '../../options/subject.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 
 /** The options of `replay` that `--debug` reads. */
 export interface DebugOptions extends SubjectOptions {

@@ -1,9 +1,9 @@
 /** Decides where `replay --debug` stops. */
-import { findStop, type Stop, type StopQuery } from '../../../framework/harness/debug/node-stop.ts';
+import { findStop, type Stop, type StopQuery } from '../../../framework/loader/debug/node-stop.ts';
 import { showsCode } from '../../../framework/harness/job/shown-code.ts';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
-import { Target } from '../../../framework/harness/load/node-target.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
+import { Target } from '../../../framework/loader/load/node-target.ts';
 import { causesOf } from '../../../framework/report/trace/event-groups.ts';
 import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
 import { Trace } from '../../../sim/index.ts';
@@ -11,7 +11,7 @@ import { blaming } from '../../options/error-lines.ts';
 import type { Subject } from '../../options/subject.ts';
 import { targetSpec } from '../../options/target-spec.ts';
 import { Runs } from '../../runs.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { validateView, viewOf } from '../../terminal/trace-view.ts';
 import type { StopRequest } from './options.ts';
 

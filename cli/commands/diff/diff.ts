@@ -3,10 +3,10 @@ import { compareRuns, type ComparedRun } from '../../../framework/report/diff/co
 import { comparisonData } from '../../../framework/report/diff/json-diff.ts';
 import { sweepChangesText } from '../../../framework/report/diff/sweep-changes.ts';
 import { comparisonLines } from '../../../framework/report/diff/text-diff.ts';
-import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { areSweeps, diffSweeps } from './sweeps.ts';
 import { diffSides, type DiffOptions, type DiffSide } from './sides.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { pageWidth, textWidth } from '../../../framework/report/text/node-width.ts';

@@ -1,5 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { isRecorded } from '../../options/recorded-run.ts';
 import { subject, type Subject, type SubjectOptions } from '../../options/subject.ts';
 import type { TargetOptions } from '../../options/target-options.ts';

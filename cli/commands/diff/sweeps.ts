@@ -1,7 +1,7 @@
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import { sweepChanges, type SweepChanges } from '../../../framework/report/diff/sweep-changes.ts';
 import { StoredSweep } from '../../../framework/report/store/node-sweep-file.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { jobsFor } from '../../options/jobs.ts';
 import { ProgressLine } from '../../terminal/progress.ts';
 import { Runs } from '../../runs.ts';

@@ -6,7 +6,7 @@ import {
   findToolchain,
   SUPPORTED_GO,
 } from '../../../framework/go/build/node-toolchain.ts';
-import { isUsage } from '../../../framework/harness/judge/usage-error.ts';
+import { isUsage } from '../../../framework/common/usage-error.ts';
 
 /** The state of the Go installation. Go is optional, so a problem does not fail `doctor`. */
 export interface GoCheck {

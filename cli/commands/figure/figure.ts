@@ -1,10 +1,10 @@
 import { alignColumns } from '../../../framework/report/text/table.ts';
-import type { Figure } from '../../../framework/harness/pack/figure.ts';
-import type { Pack } from '../../../framework/harness/pack/pack.ts';
-import { inOrder } from '../../../framework/harness/workers/in-order.ts';
-import { WorkersClosed } from '../../../framework/harness/workers/node-workers.ts';
-import { isAsExpected } from '../../../framework/harness/judge/result.ts';
-import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import type { Figure } from '../../../framework/pack/figure.ts';
+import type { Pack } from '../../../framework/pack/pack.ts';
+import { inOrder } from '../../../framework/loader/workers/in-order.ts';
+import { WorkersClosed } from '../../../framework/loader/workers/node-workers.ts';
+import { isAsExpected } from '../../../framework/definitions/judge/result.ts';
+import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import {
   isExpected,
   type FigureRuns,
@@ -14,13 +14,13 @@ import {
 import { figurePage } from '../../../framework/report/figure/page.ts';
 import { figureSvg } from '../../../framework/report/figure/svg.ts';
 import { figureCsv, figureText } from '../../../framework/report/figure/text.ts';
-import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../../framework/common/node-write-file.ts';
 import { listedPacks, packs } from '../../../scenarios/loaded-packs.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { parseCount } from '../../options/seeds.ts';
 import type { PackOptions } from '../../options/target-options.ts';
 import { Runs } from '../../runs.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { ProgressLine } from '../../terminal/progress.ts';

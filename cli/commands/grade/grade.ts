@@ -5,7 +5,7 @@ import { isGoCode } from '../../../framework/go/wasm/node-loader.ts';
 import { ownPacks, packs } from '../../../scenarios/loaded-packs.ts';
 import { layersOf, solutionExports } from '../../../tools/grade/grading.ts';
 import { DEFAULT_SEEDS } from '../../../tools/grade/limits.ts';
-import { UserCodeError } from '../../../framework/harness/judge/user-code-error.ts';
+import { UserCodeError } from '../../../framework/common/user-code-error.ts';
 import { gradesCsv } from '../../../tools/grade/report/grade-csv.ts';
 import {
   exitCodeOfGrades,
@@ -13,10 +13,10 @@ import {
   type Grade,
   type GradeRow,
 } from '../../../tools/grade/grade-rows.ts';
-import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
-import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
-import { limitPrinting } from '../../../framework/harness/workers/node-thread.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
+import { writeFile } from '../../../framework/common/node-write-file.ts';
+import { limitPrinting } from '../../../framework/loader/workers/node-thread.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { gradeClass, type ClassJob } from './class/grade-class.ts';
 import { listSubmissions } from './class/list-submissions.ts';
 import { rejectSubmittedOutputs } from '../../options/submitted-outputs.ts';
@@ -36,7 +36,7 @@ import { print } from '../../terminal/output.ts';
 import { textWidth } from '../../../framework/report/text/node-width.ts';
 import { parseBail, parseDuration, parseTimeout, seedRange } from '../../options/seeds.ts';
 import type { PackOptions } from '../../options/target-options.ts';
-import { projectSolution } from '../../../framework/harness/user-code/node-project.ts';
+import { projectSolution } from '../../../framework/loader/user-code/node-project.ts';
 import { watchRounds } from '../../watch/watch-rounds.ts';
 import { wantsScreen } from './watch/wants-screen.ts';
 import { watchCourse } from './watch/watch.ts';
@@ -50,11 +50,11 @@ import { terminalReporter } from '../../reporters/grade/table.ts';
 import { asTests } from '../../reporters/grade/tests.ts';
 import { together, type Reporter } from '../../reporters/reporter.ts';
 import { withReporter } from '../../reporters/with-reporter.ts';
-import { rangeText } from '../../../framework/harness/define/seed-range.ts';
+import { rangeText } from '../../../framework/definitions/define/seed-range.ts';
 import { clean } from '../../../framework/report/fold.ts';
 import { typeErrorLines, typeErrors } from './watch/type-errors.ts';
-import { destinationOf } from '../../../framework/harness/files/node-destination.ts';
-import { checkReads } from '../../../framework/harness/files/node-outputs.ts';
+import { destinationOf } from '../../../framework/common/node-destination.ts';
+import { checkReads } from '../../../framework/common/node-outputs.ts';
 
 export interface GradeOptions extends JobsOption, ModeOptions, PackOptions, ReporterOptions {
   readonly impl?: readonly string[];

@@ -1,9 +1,9 @@
 import { basename, join, resolve } from 'node:path';
 import { quoted } from '../../../framework/report/shell-word.ts';
-import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
-import { withoutAlias } from '../../../framework/harness/define/lab-alias.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { withoutAlias } from '../../../framework/definitions/define/lab-alias.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { print, printJson, warn } from '../../terminal/output.ts';
 import { writeSkeleton } from './skeletons.ts';
 import { labsIn, OWN_SYSTEM, templateNames } from './template-names.ts';

@@ -1,13 +1,13 @@
 /** The files that let a project from `init` find Faultlab on any machine. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { updateBuild } from '../../../framework/harness/files/node-clone.ts';
-import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
-import { readSource } from '../../../framework/harness/user-code/node-source-text.ts';
+import { updateBuild } from '../../../framework/common/node-clone.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
+import { readSource } from '../../../framework/loader/user-code/node-source-text.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
 import { readManifest } from '../../options/manifest.ts';
 import { INSTALL_SCRIPT, INSTALLATIONS } from '../../options/project-version.ts';
-import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../../framework/common/node-write-file.ts';
 
 const SHARED = 'examples/skeletons/shared';
 

@@ -1,14 +1,14 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import type { Pack } from '../../../framework/harness/pack/pack.ts';
+import type { Pack } from '../../../framework/pack/pack.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
-import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
-import { CONSOLE_TYPES } from '../../../framework/harness/user-code/console-types.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
+import { CONSOLE_TYPES } from '../../../framework/loader/user-code/console-types.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { appendUnless, setUpProject } from './project-setup.ts';
 import { labsIn, OWN_SYSTEM, type LabTemplate } from './template-names.ts';
-import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../../framework/common/node-write-file.ts';
 
 /** The folder of the skeletons, where they are type-checked with the other sources. */
 const FOLDER = 'examples/skeletons';

@@ -1,16 +1,16 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { copyPath } from '../../../framework/harness/files/node-copy.ts';
-import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { copyPath } from '../../../framework/common/node-copy.ts';
+import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
 import { readManifest } from '../../options/manifest.ts';
 import { INSTALL_SCRIPT } from '../../options/project-version.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { print } from '../../terminal/output.ts';
 import { setUpProject } from './project-setup.ts';
 import { setIdle } from '../../terminal/progress.ts';
-import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../../framework/common/node-write-file.ts';
 
 /** `init --upgrade`: moves the project in the current folder to the installed Faultlab. */
 export function upgradeCommand(): number {

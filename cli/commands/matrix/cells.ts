@@ -1,6 +1,6 @@
-import type { Pack } from '../../../framework/harness/pack/pack.ts';
-import type { Registry } from '../../../framework/harness/pack/registry.ts';
-import type { KnownBug } from '../../../framework/harness/define/known-bug.ts';
+import type { Pack } from '../../../framework/pack/pack.ts';
+import type { Registry } from '../../../framework/pack/registry.ts';
+import type { KnownBug } from '../../../framework/definitions/define/known-bug.ts';
 import { suiteOf } from '../../../tools/grade/suite.ts';
 
 /**

@@ -1,8 +1,8 @@
-import { isAsExpected, type RunResult } from '../../../framework/harness/judge/result.ts';
-import type { KnownBug } from '../../../framework/harness/define/known-bug.ts';
+import { isAsExpected, type RunResult } from '../../../framework/definitions/judge/result.ts';
+import type { KnownBug } from '../../../framework/definitions/define/known-bug.ts';
 import type { SeedSearch, OfficialPass } from '../../../tools/grade/matrix/kill-matrix.ts';
-import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
-import { WorkersClosed } from '../../../framework/harness/workers/node-workers.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
+import { WorkersClosed } from '../../../framework/loader/workers/node-workers.ts';
 import { Runs } from '../../runs.ts';
 import type { CodeOptions, PackOptions, TargetOptions } from '../../options/target-options.ts';
 import type { KillCell, OfficialCell } from './cells.ts';

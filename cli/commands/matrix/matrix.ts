@@ -1,10 +1,10 @@
 import { ownPacks, packs } from '../../../scenarios/loaded-packs.ts';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
-import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
+import { writeFile } from '../../../framework/common/node-write-file.ts';
 import { summariseMatrix, type MatrixRow } from '../../../tools/grade/matrix/kill-matrix.ts';
 import { markdownMatrix } from '../../../tools/grade/matrix/markdown-matrix.ts';
 import { headline, MatrixTable } from '../../../tools/grade/matrix/text-matrix.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { cellsOf, type Cell } from './cells.ts';
@@ -15,11 +15,11 @@ import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import type { PackOptions } from '../../options/target-options.ts';
 import { scenariosLike } from '../../options/scenario-names.ts';
 import { parseCount } from '../../options/seeds.ts';
-import { bugsOf } from '../../../framework/harness/pack/pack.ts';
+import { bugsOf } from '../../../framework/pack/pack.ts';
 import {
   RENAMED_CHECKS,
   RENAMED_COMMON_CHECKS,
-} from '../../../framework/harness/judge/stored-check-names.ts';
+} from '../../../framework/definitions/define/stored-check-names.ts';
 
 export interface MatrixCommandOptions extends PackOptions, JobsOption {
   readonly lab?: string;

@@ -1,5 +1,5 @@
-import { courseCatchOf, type Pack } from '../../../framework/harness/pack/pack.ts';
-import type { KnownBug } from '../../../framework/harness/define/known-bug.ts';
+import { courseCatchOf, type Pack } from '../../../framework/pack/pack.ts';
+import type { KnownBug } from '../../../framework/definitions/define/known-bug.ts';
 import {
   isKilled,
   killOf,
@@ -8,7 +8,7 @@ import {
   type MatrixRow,
   type OfficialPass,
 } from '../../../tools/grade/matrix/kill-matrix.ts';
-import { inOrder } from '../../../framework/harness/workers/in-order.ts';
+import { inOrder } from '../../../framework/loader/workers/in-order.ts';
 import type { PackOptions } from '../../options/target-options.ts';
 import type { Cell } from './cells.ts';
 import type { SearchLimits } from './hunt.ts';

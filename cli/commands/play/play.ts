@@ -1,16 +1,16 @@
 import { join } from 'node:path';
-import { playgroundSpec } from '../../../framework/harness/live/playground-spec.ts';
-import type { RunSpec } from '../../../framework/harness/pack/run-spec.ts';
-import { isPath } from '../../../framework/harness/load/node-load-target.ts';
-import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { playgroundSpec } from '../../../framework/loader/live/playground-spec.ts';
+import type { RunSpec } from '../../../framework/pack/run-spec.ts';
+import { isPath } from '../../../framework/loader/load/node-load-target.ts';
+import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { playgroundPage } from '../../../framework/report/page/node-html-page.ts';
-import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../../framework/common/node-write-file.ts';
 import { OUTPUT } from '../../../framework/report/store/node-output-folder.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
 import { targetSpec } from '../../options/target-spec.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
-import { withoutAlias } from '../../../framework/harness/define/lab-alias.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { withoutAlias } from '../../../framework/definitions/define/lab-alias.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { print } from '../../terminal/output.ts';
 import { openInBrowser } from '../../serve/open-in-browser.ts';
@@ -18,7 +18,7 @@ import { servePage } from '../../serve/serve-page.ts';
 import { packNamed, withSettings } from '../../serve/played-code.ts';
 import { serveCode } from '../../serve/serve-code.ts';
 import { projectFor } from './project.ts';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
 
 export interface PlayCommandOptions extends Pick<
   TargetOptions,

@@ -1,10 +1,10 @@
 /** Lets `play` run the code of the project in which it is started. */
 import { statSync } from 'node:fs';
-import { projectSolution } from '../../../framework/harness/user-code/node-project.ts';
-import { exportsBelow, isFolder } from '../../../framework/harness/user-code/node-source-folder.ts';
+import { projectSolution } from '../../../framework/loader/user-code/node-project.ts';
+import { exportsBelow, isFolder } from '../../../framework/loader/user-code/node-source-folder.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
 import { packs, packsNamed } from '../../../scenarios/loaded-packs.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 
 /** Files that were written within this time were created together and not edited, in ms. */
 const SAME_TIME_MS = 2000;

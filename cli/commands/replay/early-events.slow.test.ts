@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { VERSION } from '../../../framework/harness/define/version.ts';
-import { runningBuild } from '../../../framework/harness/files/node-clone.ts';
+import { VERSION } from '../../../framework/common/version.ts';
+import { runningBuild } from '../../../framework/common/node-clone.ts';
 import type { Job, JobReport } from '../../../framework/harness/job/job.ts';
 import { unmatchedTexts } from '../../../framework/report/trace/unmatched.ts';
 import type { Recording } from '../../options/subject.ts';

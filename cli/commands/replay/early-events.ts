@@ -1,6 +1,6 @@
 /** Answers `replay --event` for an early event of a long run, without repeating all of the run. */
 import type { Job, JobReport } from '../../../framework/harness/job/job.ts';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import type { Recording } from '../../options/subject.ts';
 import { isUnchanged } from '../../running/drift.ts';
 import type { Runs } from '../../runs.ts';

@@ -1,9 +1,9 @@
 import { Trace } from '../../../sim/index.ts';
 import { perfettoJson } from '../../../framework/report/export/perfetto.ts';
 import { shivizText } from '../../../framework/report/export/shiviz.ts';
-import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../../framework/common/node-write-file.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import type { ViewOptions } from '../../terminal/trace-view.ts';
 
 /** The options of `replay` that produce other output instead of the trace. */

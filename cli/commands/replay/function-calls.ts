@@ -2,13 +2,13 @@
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { recordRun } from '../../../framework/harness/job/record-run.ts';
 import { showsCode } from '../../../framework/harness/job/shown-code.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
-import { nearest } from '../../../framework/harness/pack/registry.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
+import { nearest } from '../../../framework/pack/registry.ts';
 import {
   functionNameAt,
   type CallRequest,
   type Recording,
-} from '../../../framework/harness/record/recording.ts';
+} from '../../../framework/definitions/recording/recording.ts';
 import { callData, callLines } from '../../../framework/report/text/function-call.ts';
 import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import { counted } from '../../../framework/report/text/run.ts';

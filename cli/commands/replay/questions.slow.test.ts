@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
-import { NO_RECORDING } from '../../../framework/harness/record/recording.ts';
+import { NO_RECORDING } from '../../../framework/definitions/recording/recording.ts';
 import { Trace } from '../../../sim/index.ts';
 import { viewOf } from '../../terminal/trace-view.ts';
 import { printAnswer } from './questions.ts';

@@ -1,7 +1,7 @@
 import { recordRun, type Repeatable } from '../../../framework/harness/job/record-run.ts';
-import type { Recording } from '../../../framework/harness/record/recording.ts';
+import type { Recording } from '../../../framework/definitions/recording/recording.ts';
 import { showsCode } from '../../../framework/harness/job/shown-code.ts';
-import type { StateRequest } from '../../../framework/harness/record/state-log.ts';
+import type { StateRequest } from '../../../framework/definitions/recording/state-log.ts';
 import type { Runs } from '../../runs.ts';
 import { warn } from '../../terminal/output.ts';
 

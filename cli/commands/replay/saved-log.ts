@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import type { LogLine } from '../../../framework/go/course/trace/node-outline.ts';
 import { formatLogLine, logColumns, readLog } from '../../../tools/grade/go/log-file.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { visible } from '../../../framework/report/fold.ts';
 import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import { counted } from '../../../framework/report/text/run.ts';

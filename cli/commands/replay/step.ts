@@ -1,10 +1,10 @@
 import { createInterface, type Interface } from 'node:readline';
 import pc from 'picocolors';
 import { Trace } from '../../../sim/index.ts';
-import { FileError } from '../../../framework/harness/files/file-error.ts';
-import type { Plan } from '../../../framework/harness/define/plan.ts';
-import { isAsExpected } from '../../../framework/harness/judge/result.ts';
-import { exitCodeOf, ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { FileError } from '../../../framework/common/file-error.ts';
+import type { Plan } from '../../../framework/definitions/define/plan.ts';
+import { isAsExpected } from '../../../framework/definitions/judge/result.ts';
+import { exitCodeOf, ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { commandNames, executeLine } from '../../../framework/report/step/step-command.ts';
 import { StepError } from '../../../framework/report/step/breakpoint.ts';
 import { Stepper, type SteppedRun } from '../../../framework/report/step/stepper.ts';
@@ -13,7 +13,7 @@ import { failureBlock, runLine } from '../../../framework/report/text/run.ts';
 import { matches } from '../../../framework/report/trace/filter.ts';
 import { unmatchedTexts } from '../../../framework/report/trace/unmatched.ts';
 import type { Job, JobReport } from '../../../framework/harness/job/job.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { print } from '../../terminal/output.ts';
 import { pageWidth, textWidth } from '../../../framework/report/text/node-width.ts';
@@ -25,9 +25,9 @@ import { subject } from '../../options/subject.ts';
 import { recordState } from './record-state.ts';
 import type { ReplayOptions } from './replay.ts';
 import { driftOf } from '../../running/drift.ts';
-import { planText } from '../../../framework/harness/define/stored-values.ts';
+import { planText } from '../../../framework/definitions/define/stored-values.ts';
 import { setIdle } from '../../terminal/progress.ts';
-import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../../framework/common/node-write-file.ts';
 
 /** The options of `replay` that cannot be combined with `--step`. */
 const INCOMPATIBLE = [

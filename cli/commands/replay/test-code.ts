@@ -1,7 +1,7 @@
 /** Finds the code for a question about a saved run of one of the course's tests. */
 import type { CodeQuestion } from '../../../framework/go/course/trace/code-window.ts';
-import type { Recording } from '../../../framework/harness/record/recording.ts';
-import { WorkersClosed } from '../../../framework/harness/workers/node-thread.ts';
+import type { Recording } from '../../../framework/definitions/recording/recording.ts';
+import { WorkersClosed } from '../../../framework/loader/workers/node-thread.ts';
 import type { TraceFilter } from '../../../framework/report/trace/filter.ts';
 import { recordingOfEvents } from '../../../framework/report/trace/message-origins.ts';
 import { lastEventAt } from '../../../framework/report/step/run-events.ts';

@@ -1,25 +1,25 @@
 import { existsSync } from 'node:fs';
-import { FileError } from '../../../framework/harness/files/file-error.ts';
+import { FileError } from '../../../framework/common/file-error.ts';
 import {
   parseSeedRange,
   rangeText,
   seedCount,
-} from '../../../framework/harness/define/seed-range.ts';
-import type { SweepHeader } from '../../../framework/harness/files/sweep-file.ts';
+} from '../../../framework/definitions/define/seed-range.ts';
+import type { SweepHeader } from '../../../framework/definitions/files/sweep-file.ts';
 import {
   sweepName,
   sweepPath,
   StoredSweep,
 } from '../../../framework/report/store/node-sweep-file.ts';
-import { differencesOfParts } from '../../../framework/harness/sweep/same-sweep.ts';
+import { differencesOfParts } from '../../running/same-sweep.ts';
 import { drifted, type SweepSummary } from '../../../framework/harness/sweep/summary.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { SweepProgress } from '../../reporters/sweep-progress.ts';
-import { sum } from '../../../framework/harness/sum.ts';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
-import { groupBy } from '../../../framework/harness/group-by.ts';
+import { sum } from '../../../framework/common/sum.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
 import { printNotes } from '../../terminal/output.ts';
-import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../../framework/common/node-write-file.ts';
 
 /**
  * Groups shards by scenario and by row of a comparison, and sorts them by seed.

@@ -1,6 +1,6 @@
 import { readdirSync, statSync, existsSync, rmSync } from 'node:fs';
 import { join, basename, dirname } from 'node:path';
-import { worstExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { worstExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { runFolder } from '../../../framework/report/store/node-output-folder.ts';
 import { isSweepFile, StoredSweep } from '../../../framework/report/store/node-sweep-file.ts';
 import { drifted, groupKey, type SweepSummary } from '../../../framework/harness/sweep/summary.ts';
@@ -8,12 +8,12 @@ import { mergeSweep, partsByScenario } from './merge.ts';
 import { withReporter } from '../../reporters/with-reporter.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { SweepProgress } from '../../reporters/sweep-progress.ts';
-import { FileError } from '../../../framework/harness/files/file-error.ts';
+import { FileError } from '../../../framework/common/file-error.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { GRADE_ONLY, gradescopeFile, type ReporterOptions } from '../../options/reporters.ts';
-import { checkReads } from '../../../framework/harness/files/node-outputs.ts';
-import { checkWritableFolder } from '../../../framework/harness/files/node-write-file.ts';
+import { checkReads } from '../../../framework/common/node-outputs.ts';
+import { checkWritableFolder } from '../../../framework/common/node-write-file.ts';
 
 /** `report show [file...]`: prints the results of saved sweeps. */
 export function showReport(paths: readonly string[], options: ReporterOptions): Promise<number> {

@@ -1,10 +1,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  checkWritableFolder,
-  writeFile,
-} from '../../../framework/harness/files/node-write-file.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { checkWritableFolder, writeFile } from '../../../framework/common/node-write-file.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
 import { prepareFolder } from '../../../framework/report/store/node-output-folder.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import pc from 'picocolors';
-import type { ExpectedFailure } from '../../../framework/harness/files/regression-file.ts';
+import type { ExpectedFailure } from '../../../framework/definitions/files/regression-file.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { checkFixed } from '../../../framework/harness/regression/check-fixed.ts';
 import {
@@ -9,8 +9,8 @@ import {
   ExitCode,
   worstExitCode,
   exitCodeOfError,
-} from '../../../framework/harness/judge/exit-code.ts';
-import { isAsExpected } from '../../../framework/harness/judge/result.ts';
+} from '../../../framework/definitions/judge/exit-code.ts';
+import { isAsExpected } from '../../../framework/definitions/judge/result.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
 import { runFolder, writeRun } from '../../../framework/report/store/node-output-folder.ts';
 import { updateRegression } from '../../../framework/report/store/node-regression-file.ts';
@@ -18,7 +18,7 @@ import { regressionFiles } from '../../../framework/report/store/node-find-regre
 import { counted } from '../../../framework/report/text/run.ts';
 import { parseCount } from '../../options/seeds.ts';
 import type { Runs } from '../../runs.ts';
-import { isUsage, UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { isUsage, UsageError } from '../../../framework/common/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { printExplainedOutcome } from '../../terminal/print-outcome.ts';
 import { print, printJson } from '../../terminal/output.ts';

@@ -1,17 +1,17 @@
 import { basename } from 'node:path';
 import pc from 'picocolors';
 import type { TraceLevel } from '../../../sim/index.ts';
-import type { ExpectedFailure } from '../../../framework/harness/files/regression-file.ts';
+import type { ExpectedFailure } from '../../../framework/definitions/files/regression-file.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 import {
   isAsExpected,
   type RunResult,
   asSingleRun,
-} from '../../../framework/harness/judge/result.ts';
-import type { Plan } from '../../../framework/harness/define/plan.ts';
+} from '../../../framework/definitions/judge/result.ts';
+import type { Plan } from '../../../framework/definitions/define/plan.ts';
 import { misfitTexts } from '../../../framework/harness/regression/misfits.ts';
 import { compareWithSaved } from '../../../framework/harness/regression/saved-failure.ts';
-import { exitCodeOf, ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { exitCodeOf, ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import {
   isShrunkPlan,
   runFolder,
@@ -20,7 +20,7 @@ import {
 import { timelineText } from '../../../framework/report/text/timeline.ts';
 import { unmatchedTexts } from '../../../framework/report/trace/unmatched.ts';
 import { counted } from '../../../framework/report/text/run.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { printExplainedOutcome } from '../../terminal/print-outcome.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { textWidth } from '../../../framework/report/text/node-width.ts';
@@ -33,7 +33,7 @@ import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
 import { isTimed, parseExperiment } from '../../../framework/harness/experiment/settings.ts';
 import type { Job } from '../../../framework/harness/job/job.ts';
-import { checkWritable } from '../../../framework/harness/files/node-write-file.ts';
+import { checkWritable } from '../../../framework/common/node-write-file.ts';
 
 const MAX_TRACED_EVENTS = 2_000_000;
 

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import pc from 'picocolors';
-import type { Plan } from '../../../framework/harness/define/plan.ts';
-import { failureKey } from '../../../framework/harness/judge/failure-key.ts';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
-import { exitCodeOf, ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import type { Plan } from '../../../framework/definitions/define/plan.ts';
+import { failureKey } from '../../../framework/definitions/judge/failure-key.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
+import { exitCodeOf, ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import {
   ownFolder,
   prepareFolder,
@@ -20,7 +20,7 @@ import { isSmaller, planSize } from '../../../framework/harness/shrink/plan-size
 import { trialRunOf } from '../../../framework/harness/shrink/trial-run.ts';
 import { shownPlan } from '../../../framework/report/store/node-smaller-run.ts';
 import { MAX_RUNS, type Shrunk } from '../../../framework/harness/shrink/shrink-plan.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { printExplainedOutcome } from '../../terminal/print-outcome.ts';
 import { print, printJson } from '../../terminal/output.ts';

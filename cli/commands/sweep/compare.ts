@@ -1,11 +1,14 @@
 /** `sweep --vary`: runs one ordinary sweep per row, each with the same seeds. */
-import { seedCount } from '../../../framework/harness/define/seed-range.ts';
+import { seedCount } from '../../../framework/definitions/define/seed-range.ts';
 import { shownValue } from '../../../framework/harness/experiment/identity.ts';
 import { faultSettings } from '../../../framework/harness/experiment/fault-options.ts';
-import type { ComparisonRow, SweepHeader } from '../../../framework/harness/files/sweep-file.ts';
-import { ExitCode, worstExitCode } from '../../../framework/harness/judge/exit-code.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
-import { byName } from '../../../framework/harness/lists.ts';
+import type {
+  ComparisonRow,
+  SweepHeader,
+} from '../../../framework/definitions/files/sweep-file.ts';
+import { ExitCode, worstExitCode } from '../../../framework/definitions/judge/exit-code.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
+import { byName } from '../../../framework/common/lists.ts';
 import { rowName } from '../../../framework/report/compare/row.ts';
 import { optionWords } from '../../../framework/report/repro.ts';
 import { planHash } from '../../../framework/report/store/node-output-folder.ts';
@@ -28,7 +31,7 @@ import {
   VARIED_OPTIONS,
   YIELDING_OPTIONS,
 } from './variables.ts';
-import { availableCores } from '../../../framework/harness/workers/node-cores.ts';
+import { availableCores } from '../../../framework/loader/workers/node-cores.ts';
 import type { SweepSummary } from '../../../framework/harness/sweep/summary.ts';
 import { sweepHeader } from '../../running/sweep-header.ts';
 

@@ -2,7 +2,7 @@
 import { relative } from 'node:path';
 import { findModules } from '../../../framework/go/build/node-module.ts';
 import { findGoStubs } from '../../../framework/go/build/node-unwritten.ts';
-import type { Stub } from '../../../framework/harness/user-code/stubs.ts';
+import type { Stub } from '../../../framework/loader/user-code/stubs.ts';
 import { isGoCode } from '../../../framework/go/wasm/node-loader.ts';
 import { scenariosForGo } from '../../../tools/grade/go/go-scenarios.ts';
 import { markUnstarted } from '../../../tools/grade/go/unstarted-packages.ts';
@@ -15,21 +15,21 @@ import {
   type GradedTest,
 } from '../../../tools/grade/grading.ts';
 import { planTests } from '../../../tools/grade/plan.ts';
-import { mainScenariosOf, type Pack } from '../../../framework/harness/pack/pack.ts';
-import { userFile } from '../../../framework/harness/user-code/node-user-code.ts';
+import { mainScenariosOf, type Pack } from '../../../framework/pack/pack.ts';
+import { userFile } from '../../../framework/loader/user-code/node-user-code.ts';
 import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
 import { targetOfTest, type Hunted, type HuntPlan } from '../../running/hunt.ts';
 import { Runs, type OtherTarget } from '../../runs.ts';
 import { notWritten } from '../../../framework/harness/sweep/other-tests.ts';
 import { someTests } from '../../../framework/report/text/other-tests.ts';
-import { groupBy } from '../../../framework/harness/group-by.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
 import { byPart, costOf } from '../../../tools/grade/test-order.ts';
 import { unwrittenPart } from '../../../tools/grade/outcome.ts';
 import { ungradedTests } from './ungraded-tests.ts';
 import { neededStubs, stubsByTest } from '../../../tools/grade/solution/unwritten-parts.ts';
-import { OWN_SEEDS, type SweptPart } from '../../../framework/harness/files/other-tests.ts';
-import type { CodeInfo } from '../../../framework/harness/user-code/code-info.ts';
-import { UserCodeError } from '../../../framework/harness/judge/user-code-error.ts';
+import { OWN_SEEDS, type SweptPart } from '../../../framework/definitions/files/other-tests.ts';
+import type { CodeInfo } from '../../../framework/loader/user-code/code-info.ts';
+import { UserCodeError } from '../../../framework/common/user-code-error.ts';
 
 /** A test, and the reason why it is skipped, if it is. */
 interface Candidate {

@@ -1,7 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { rangeText, seedsIn, shardRange } from '../../../framework/harness/define/seed-range.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import {
+  rangeText,
+  seedsIn,
+  shardRange,
+} from '../../../framework/definitions/define/seed-range.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { parseShard, seedsOfShard } from './shard.ts';
 
 test('the shards of a range cover it in order and have similar sizes', () => {

@@ -3,9 +3,9 @@ import {
   shardRange,
   type SeedRange,
   type SeedShare,
-} from '../../../framework/harness/define/seed-range.ts';
+} from '../../../framework/definitions/define/seed-range.ts';
 import { counted } from '../../../framework/report/text/run.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 
 /**
  * The environment variables from which each CI system's shard is read. `index` holds the job's

@@ -1,7 +1,7 @@
 /** Chooses the scenarios that test the parts of our labs and systems that no student writes. */
-import type { Pack } from '../../../framework/harness/pack/pack.ts';
+import type { Pack } from '../../../framework/pack/pack.ts';
 import type { UngradedTest } from '../../running/hunt.ts';
-import type { SkippedTest } from '../../../framework/harness/files/other-tests.ts';
+import type { SkippedTest } from '../../../framework/definitions/files/other-tests.ts';
 
 /** The seeds of an ungraded scenario for every hundred seeds of the sweep. */
 const USUAL_SEEDS = 3;

@@ -17,11 +17,11 @@ import { makeWorkFolder } from '../../../framework/go/course/node-test-runner.ts
 import type { TestSuite } from '../../../framework/go/course/node-test-suite.ts';
 import { RunTracer } from '../../../framework/go/course/trace/node-trace-run.ts';
 import { describeWrongStep, mostSerious } from '../../../framework/go/course/trace/wrong-step.ts';
-import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { clean, visible } from '../../../framework/report/fold.ts';
 import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';
 import { parseDuration } from '../../options/seeds.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { print } from '../../terminal/output.ts';
 import { setIdle } from '../../terminal/progress.ts';
 

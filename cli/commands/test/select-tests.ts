@@ -6,8 +6,8 @@ import { labNumberIn, type Edition } from '../../../framework/go/build/edition.t
 import { assignLabs } from '../../../framework/go/build/node-copies.ts';
 import { findModules } from '../../../framework/go/build/node-module.ts';
 import { suiteOf } from '../../../tools/grade/go/course-suite.ts';
-import { withoutAlias } from '../../../framework/harness/define/lab-alias.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { withoutAlias } from '../../../framework/definitions/define/lab-alias.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { LAB_NAMES } from '../../options/lab-names.ts';
 import { currentLabName, splitLabs } from '../../options/labs.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';

@@ -13,9 +13,9 @@ import { missingTestFiles, type CourseTest } from '../../../framework/go/course/
 import type { TestStatus } from '../../../framework/go/course/test-output.ts';
 import { aboutOf } from '../../../framework/go/build/node-module.ts';
 import { findToolchain, whyNoRaceDetector } from '../../../framework/go/build/node-toolchain.ts';
-import { UserCodeError } from '../../../framework/harness/judge/user-code-error.ts';
-import { availableCores } from '../../../framework/harness/workers/node-cores.ts';
-import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { UserCodeError } from '../../../framework/common/user-code-error.ts';
+import { availableCores } from '../../../framework/loader/workers/node-cores.ts';
+import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
 import { clean, visible } from '../../../framework/report/fold.ts';
 import { seconds } from '../../../framework/report/text/run.ts';
@@ -30,8 +30,8 @@ import {
 import { onInterrupt, printInterruption } from '../../terminal/interrupt.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { ProgressLine } from '../../terminal/progress.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
-import { limitsOfEnvironment } from '../../../framework/harness/workers/node-limits.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
+import { limitsOfEnvironment } from '../../../framework/loader/workers/node-limits.ts';
 import { LastFailures } from '../../../tools/grade/solution/last-failures.ts';
 import { NO_STORED_FAILURE } from '../../../tools/grade/solution/stored-failures.ts';
 import { debugTest, type DebugOptions } from './debug.ts';

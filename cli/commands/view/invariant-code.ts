@@ -1,8 +1,8 @@
 /** Reads the definition of the user's invariant that a run has violated. */
 import { existsSync } from 'node:fs';
-import { readText } from '../../../framework/harness/files/node-read-text.ts';
+import { readText } from '../../../framework/common/node-read-text.ts';
 import type { TargetInfo } from '../../../framework/harness/job/job.ts';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import type { QuotedCode } from '../../../framework/report/page/run-parts.ts';
 
 /** Returns undefined unless the failed check is an invariant from one of the user's files. */

@@ -1,13 +1,10 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { packs } from '../../../scenarios/loaded-packs.ts';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
 import { spelled, titleOf, warningLines } from '../../../framework/report/text/run.ts';
-import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
-import {
-  checkWritableFolder,
-  writeFile,
-} from '../../../framework/harness/files/node-write-file.ts';
+import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
+import { checkWritableFolder, writeFile } from '../../../framework/common/node-write-file.ts';
 import {
   ownFolder,
   OUTPUT,
@@ -15,20 +12,20 @@ import {
   SHRUNK,
   UNSHRUNK,
 } from '../../../framework/report/store/node-output-folder.ts';
-import { specOfPlan } from '../../../framework/harness/live/spec-of-plan.ts';
+import { specOfPlan } from '../../../framework/loader/live/spec-of-plan.ts';
 import { htmlPage } from '../../../framework/report/page/node-html-page.ts';
-import { failureKey } from '../../../framework/harness/judge/failure-key.ts';
+import { failureKey } from '../../../framework/definitions/judge/failure-key.ts';
 import { recordedForPage } from '../../../framework/report/page/page-recording.ts';
 import { MAX_RECORDS, runPage, type PageReport } from '../../../framework/report/page/run-page.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { recordRun, withoutRecording } from '../../../framework/harness/job/record-run.ts';
 import { showsCode } from '../../../framework/harness/job/shown-code.ts';
 import {
   codeFromHere,
   fromHere,
   withFaultsPath,
-} from '../../../framework/harness/regression/node-code-paths.ts';
+} from '../../../framework/loader/load/node-code-paths.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { canOpenBrowser, openInBrowser } from '../../serve/open-in-browser.ts';
 import { print, printJson, warn } from '../../terminal/output.ts';
@@ -40,9 +37,9 @@ import { servePage } from '../../serve/serve-page.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
 import { changeSinceTest, savedTestRun } from '../../../tools/grade/go/saved-trace.ts';
-import type { View } from '../../../framework/harness/pack/view.ts';
+import type { View } from '../../../framework/pack/view.ts';
 import { driftOf } from '../../running/drift.ts';
-import { VERSION } from '../../../framework/harness/define/version.ts';
+import { VERSION } from '../../../framework/common/version.ts';
 import { planSize, type PlanSize } from '../../../framework/harness/shrink/plan-size.ts';
 import { shrinkingText } from '../../../framework/report/text/smaller-run.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';

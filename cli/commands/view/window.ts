@@ -2,9 +2,9 @@
 import { healingMs } from '../../../framework/harness/experiment/load.ts';
 import { timesOf } from '../../../framework/harness/experiment/amounts.ts';
 import { parseExperiment } from '../../../framework/harness/experiment/settings.ts';
-import { isAsExpected } from '../../../framework/harness/judge/result.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
-import type { IntervalUs } from '../../../framework/harness/measure/outages.ts';
+import { isAsExpected } from '../../../framework/definitions/judge/result.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
+import type { IntervalUs } from '../../../framework/definitions/measure/outages.ts';
 import type { Job, JobReport } from '../../../framework/harness/job/job.ts';
 import { MAX_RECORDS, windowRemark } from '../../../framework/report/page/run-page.ts';
 import { duration } from '../../../framework/report/text/measurements.ts';

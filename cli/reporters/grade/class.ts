@@ -1,5 +1,5 @@
 import { classHeading, classLines } from '../../../tools/grade/report/grade.ts';
-import { sum } from '../../../framework/harness/sum.ts';
+import { sum } from '../../../framework/common/sum.ts';
 import { clean, widthOf } from '../../../framework/report/fold.ts';
 import { counted } from '../../../framework/report/text/run.ts';
 import { roughly } from '../../terminal/estimate.ts';

@@ -1,5 +1,5 @@
 import pc from 'picocolors';
-import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import {
   statusOf,
   type Grade,
@@ -15,7 +15,7 @@ import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import type { GradedTest } from '../../../tools/grade/grading.ts';
 import type { GradeJob } from '../../../tools/grade/solution/job.ts';
 import type { Reporter } from '../reporter.ts';
-import type { CodeInfo } from '../../../framework/harness/user-code/code-info.ts';
+import type { CodeInfo } from '../../../framework/loader/user-code/code-info.ts';
 
 const STATUS_ORDER: readonly RowStatus[] = [
   'passed',

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { NO_RECORDING, type CodeSite, type CodeStep } from '../../harness/record/recording.ts';
+import {
+  NO_RECORDING,
+  type CodeSite,
+  type CodeStep,
+} from '../../definitions/recording/recording.ts';
 import { codeLines } from './code-lines.ts';
 
 const siteOf = (line: number, kind: CodeSite['kind'] = 'call'): CodeSite => ({

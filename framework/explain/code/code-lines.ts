@@ -1,6 +1,11 @@
 /** Groups steps by source line, and gives each line the user's own text. */
-import type { CodeLine } from '../../harness/record/explanation.ts';
-import type { Recording, CodeSite, SourceFile, CodeStep } from '../../harness/record/recording.ts';
+import type { CodeLine } from '../../definitions/recording/explanation.ts';
+import type {
+  Recording,
+  CodeSite,
+  SourceFile,
+  CodeStep,
+} from '../../definitions/recording/recording.ts';
 
 /** Returns a string that is equal for the sites of one line. */
 export function placeOf({ file, line }: CodeSite): string {

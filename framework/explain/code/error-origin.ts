@@ -1,7 +1,11 @@
 /** Finds the statement at which an error started, before any code caught or wrapped it. */
-import type { RunResult } from '../../harness/judge/result.ts';
-import { isNormalReturn, isThrow, UNWINDING_EVENTS } from '../../harness/record/recording.ts';
-import { isInFile, stackPlaces } from '../../harness/record/stack-places.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
+import {
+  isNormalReturn,
+  isThrow,
+  UNWINDING_EVENTS,
+} from '../../definitions/recording/recording.ts';
+import { isInFile, stackPlaces } from '../../definitions/recording/stack-places.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { HANDOVER_EVENTS } from './judged-result.ts';

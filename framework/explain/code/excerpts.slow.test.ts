@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Excerpt } from '../../harness/record/explanation.ts';
-import type { Recording } from '../../harness/record/recording.ts';
+import type { Excerpt } from '../../definitions/recording/explanation.ts';
+import type { Recording } from '../../definitions/recording/recording.ts';
 import { explanationLines } from '../../report/text/explanation.ts';
 import { Excerpts } from './excerpts.ts';
 import { DependencyGraph } from './graph.ts';

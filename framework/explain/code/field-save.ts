@@ -1,6 +1,6 @@
 /** Finds the write to a disk that has determined the value which a field has after a restart. */
 import type { TraceRecord } from '../../../sim/index.ts';
-import { fieldOf } from '../../harness/record/recording.ts';
+import { fieldOf } from '../../definitions/recording/recording.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import type { RunEvent } from '../trace/run-index.ts';

@@ -7,7 +7,7 @@ import {
   type CodeSite,
   type CodeStep,
   type Recording,
-} from '../../harness/record/recording.ts';
+} from '../../definitions/recording/recording.ts';
 
 /** The part of a function's call that has run in one event. */
 interface Call {

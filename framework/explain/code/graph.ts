@@ -3,16 +3,16 @@
  * The graph uses the trace to continue through messages and the disk.
  */
 import type { TraceRecord } from '../../../sim/index.ts';
-import { groupBy } from '../../harness/group-by.ts';
+import { groupBy } from '../../common/group-by.ts';
 import {
   fieldOf,
   type Dependencies,
   type Read,
   type RecordedEvent,
   type Recording,
-} from '../../harness/record/recording.ts';
-import type { CodeSite, CodeStep, Write } from '../../harness/record/recording.ts';
-import { captureValue } from '../../harness/value-text.ts';
+} from '../../definitions/recording/recording.ts';
+import type { CodeSite, CodeStep, Write } from '../../definitions/recording/recording.ts';
+import { captureValue } from '../../common/value-text.ts';
 import { isNodeStart, RunIndex, type RunEvent } from '../trace/run-index.ts';
 
 /** One execution of a site. */

@@ -1,7 +1,7 @@
 /** Collects the named values that one execution of a line read and wrote. */
-import type { NamedValue } from '../../harness/record/explanation.ts';
+import type { NamedValue } from '../../definitions/recording/explanation.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
-import { fieldOf, type Write } from '../../harness/record/recording.ts';
+import { fieldOf, type Write } from '../../definitions/recording/recording.ts';
 
 /** Matches the name of a constant, such as `LEADER` or `Role.Leader`. */
 const CONSTANT = /^[A-Z]\w*(\.[A-Z]\w*)?$/;

@@ -1,6 +1,6 @@
 /** Finds the write that a check names when a node has lost the value of one of its fields. */
-import type { SubjectParts } from '../../harness/judge/subject.ts';
-import { isChange, type Write } from '../../harness/record/recording.ts';
+import type { SubjectParts } from '../../definitions/judge/subject.ts';
+import { isChange, type Write } from '../../definitions/recording/recording.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { isNodeStart, type RunEvent } from '../trace/run-index.ts';

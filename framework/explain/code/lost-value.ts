@@ -1,12 +1,12 @@
 /** Finds the statement that destroyed a value which a failed check has named. */
-import { groupBy } from '../../harness/group-by.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
+import { groupBy } from '../../common/group-by.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
-import { isChange, type Read, type Write } from '../../harness/record/recording.ts';
+import { isChange, type Read, type Write } from '../../definitions/recording/recording.ts';
 import { timeOf } from '../trace/run-index.ts';
 import type { Lead } from './trail.ts';
-import { countMentions } from '../../harness/judge/subject.ts';
+import { countMentions } from '../../definitions/judge/subject.ts';
 
 /** A recorded fact, and the statements that it is about. */
 export interface Damage {

@@ -1,7 +1,7 @@
 /** Finds the statement that built a message of the trace. */
 import type { TraceRecord } from '../../../sim/index.ts';
-import type { CitedMessage, MessageId } from '../../harness/pack/diagnosis.ts';
-import { captureValue } from '../../harness/value-text.ts';
+import type { CitedMessage, MessageId } from '../../definitions/define/diagnosis.ts';
+import { captureValue } from '../../common/value-text.ts';
 import { REPLY } from '../trace/messages.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';

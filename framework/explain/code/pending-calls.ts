@@ -1,7 +1,7 @@
 /** Finds the operations and requests that had not returned when a run ended, with their stacks. */
-import { isAwaited, type HistoryLine } from '../../harness/define/history.ts';
-import { groupBy } from '../../harness/group-by.ts';
-import type { SubjectParts } from '../../harness/judge/subject.ts';
+import { isAwaited, type HistoryLine } from '../../definitions/define/history.ts';
+import { groupBy } from '../../common/group-by.ts';
+import type { SubjectParts } from '../../definitions/judge/subject.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { hasNote, isNodeStart, timeOf } from '../trace/run-index.ts';
 

@@ -1,6 +1,6 @@
 /** Follows dependencies back from the steps at which a failure shows, the nearest first. */
 import type { DependencyGraph, GraphStep } from './graph.ts';
-import { fieldOf, type Read } from '../../harness/record/recording.ts';
+import { fieldOf, type Read } from '../../definitions/recording/recording.ts';
 import { isNodeStart } from '../trace/run-index.ts';
 
 /**

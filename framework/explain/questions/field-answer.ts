@@ -1,7 +1,11 @@
 /** Answers when a field has changed, from the best source that knows the field. */
-import { nearest } from '../../harness/pack/registry.ts';
-import { NO_RECORDING, type Recording, type CodeSite } from '../../harness/record/recording.ts';
-import { reachableObjects, type StateLog } from '../../harness/record/state-log.ts';
+import { nearest } from '../../pack/registry.ts';
+import {
+  NO_RECORDING,
+  type Recording,
+  type CodeSite,
+} from '../../definitions/recording/recording.ts';
+import { reachableObjects, type StateLog } from '../../definitions/recording/state-log.ts';
 import { fieldChanges, fieldNames, type FieldChange } from '../state/field-changes.ts';
 import { ObjectHistory } from '../state/object-history.ts';
 import { assignedChanges, publishedChanges } from '../state/traced-changes.ts';

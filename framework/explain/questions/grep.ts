@@ -1,6 +1,6 @@
 /** Finds the lines of a run's timeline that are about one thing. */
 import type { JobReport } from '../../harness/job/job.ts';
-import { valueText } from '../../harness/value-text.ts';
+import { valueText } from '../../common/value-text.ts';
 import { Trace } from '../../../sim/index.ts';
 import { changeFacts } from '../timeline/change-facts.ts';
 import { Changes } from '../timeline/changes.ts';

@@ -1,6 +1,6 @@
 /** Matches what a reader types against the notation of reports and pages. */
-import { decoded, isComposite } from '../../harness/decoded.ts';
-import { valueText } from '../../harness/value-text.ts';
+import { decoded, isComposite } from '../../common/decoded.ts';
+import { valueText } from '../../common/value-text.ts';
 
 /**
  * Returns a test for the texts that contain a query, ignoring case. A number at either end of the

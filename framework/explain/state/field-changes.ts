@@ -1,6 +1,10 @@
 /** Finds the changes of a field, and of everything in it, in the recorded objects. */
-import { lowerBound } from '../../harness/lists.ts';
-import { reachableObjects, type Held, type StateChange } from '../../harness/record/state-log.ts';
+import { lowerBound } from '../../common/lists.ts';
+import {
+  reachableObjects,
+  type Held,
+  type StateChange,
+} from '../../definitions/recording/state-log.ts';
 import { keysNamed, pathTo } from './field-path.ts';
 import { SIZE_KEYS, type Key, type ObjectHistory } from './object-history.ts';
 import { placesOf } from './state-tree.ts';

@@ -1,6 +1,6 @@
 /** Reads and writes the paths that name a part of a node's state, such as `log[3].term`. */
-import type { StateObject } from '../../harness/record/state-log.ts';
-import { capturedText } from '../../harness/value-text.ts';
+import type { StateObject } from '../../definitions/recording/state-log.ts';
+import { capturedText } from '../../common/value-text.ts';
 import { SIZE_KEYS, type Key } from './object-history.ts';
 
 /** Matches one step of a path: a key in brackets, which may have quotes, or a name. */

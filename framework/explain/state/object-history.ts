@@ -1,7 +1,12 @@
 /** Rebuilds the members that the recorded objects had at any moment. */
-import { groupBy } from '../../harness/group-by.ts';
-import type { Held, StateChange, StateLog, StateObject } from '../../harness/record/state-log.ts';
-import { capturedText, valueText, Verbatim } from '../../harness/value-text.ts';
+import { groupBy } from '../../common/group-by.ts';
+import type {
+  Held,
+  StateChange,
+  StateLog,
+  StateObject,
+} from '../../definitions/recording/state-log.ts';
+import { capturedText, valueText, Verbatim } from '../../common/value-text.ts';
 
 /** The end of an event, or the moment after the changes with some {@link StateChange.order}. */
 export type Moment = { readonly event: number } | { readonly order: number };

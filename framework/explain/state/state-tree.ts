@@ -4,7 +4,7 @@ import {
   type Held,
   type StateChange,
   type StateRoot,
-} from '../../harness/record/state-log.ts';
+} from '../../definitions/recording/state-log.ts';
 import { pathTo } from './field-path.ts';
 import type { Moment, ObjectHistory } from './object-history.ts';
 

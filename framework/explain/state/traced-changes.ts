@@ -1,7 +1,7 @@
 /** Finds the changes of a field in code whose objects cannot be recorded. */
-import { isComposite } from '../../harness/decoded.ts';
-import { isChange, type Recording } from '../../harness/record/recording.ts';
-import { capturedText, shortenedText, valueText } from '../../harness/value-text.ts';
+import { isComposite } from '../../common/decoded.ts';
+import { isChange, type Recording } from '../../definitions/recording/recording.ts';
+import { capturedText, shortenedText, valueText } from '../../common/value-text.ts';
 import { DELETED, type Changes } from '../timeline/changes.ts';
 import { isEqual, pathText } from '../timeline/differences.ts';
 import type { FieldChange } from './field-changes.ts';

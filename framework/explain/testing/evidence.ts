@@ -1,8 +1,12 @@
 /** Compares one line of a timeline with the trace. See `false-lines.ts`. */
-import { decoded } from '../../harness/decoded.ts';
-import { groupBy } from '../../harness/group-by.ts';
-import { layerCallOf, viewChangeOf, type ViewedItem } from '../../harness/record/layer-call.ts';
-import { callText, nameText, valueText, withoutEscapes } from '../../harness/value-text.ts';
+import { decoded } from '../../common/decoded.ts';
+import { groupBy } from '../../common/group-by.ts';
+import {
+  layerCallOf,
+  viewChangeOf,
+  type ViewedItem,
+} from '../../definitions/recording/layer-call.ts';
+import { callText, nameText, valueText, withoutEscapes } from '../../common/value-text.ts';
 import { Trace, type TraceRecord } from '../../../sim/index.ts';
 import type { TimelineLine, TracedFailure } from '../timeline/timeline.ts';
 

@@ -1,6 +1,6 @@
 /** Finds the steps that a timeline omits or moves, although it must not. See `false-lines.ts`. */
-import { groupBy } from '../../harness/group-by.ts';
-import { partsOfSubject } from '../../harness/judge/subject.ts';
+import { groupBy } from '../../common/group-by.ts';
+import { partsOfSubject } from '../../definitions/judge/subject.ts';
 import { Trace, type TraceRecord } from '../../../sim/index.ts';
 import {
   failureTimeline,

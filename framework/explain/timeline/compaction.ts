@@ -1,5 +1,5 @@
 /** Describes a write that compacts a log, whose entries change their place without being lost. */
-import { storageRecordText } from '../../harness/decoded.ts';
+import { storageRecordText } from '../../common/decoded.ts';
 import { differences, isEqual, pathText, type Difference } from './differences.ts';
 
 /**

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { decoded } from '../../harness/decoded.ts';
+import { decoded } from '../../common/decoded.ts';
 import { differences, isEqual, type Difference } from './differences.ts';
 
 test('checksummed records, JSON in strings and saved maps are compared as data', () => {

@@ -1,6 +1,6 @@
 /** Compares the values that a timeline shows. */
-import { isComposite, Sized } from '../../harness/decoded.ts';
-import { nameText } from '../../harness/value-text.ts';
+import { isComposite, Sized } from '../../common/decoded.ts';
+import { nameText } from '../../common/value-text.ts';
 
 /** A smallest part in which two values differ. A side that lacks the part is undefined. */
 export interface Difference {

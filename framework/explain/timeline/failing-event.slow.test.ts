@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { RunResult } from '../../harness/judge/result.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { Trace, World } from '../../../sim/index.ts';
 import { sentenceOf } from './lines.ts';

@@ -1,5 +1,5 @@
 /** Describes what a node did in the event in which a run has failed. */
-import type { RunResult } from '../../harness/judge/result.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import { TICK_LABEL } from '../../../sim/machine/lab-invariant.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 import { isNodeStart } from '../trace/run-index.ts';

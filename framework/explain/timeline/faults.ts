@@ -1,6 +1,6 @@
 /** Describes the faults, crashes and disk errors of a run. */
-import { groupBy } from '../../harness/group-by.ts';
-import { byName } from '../../harness/lists.ts';
+import { groupBy } from '../../common/group-by.ts';
+import { byName } from '../../common/lists.ts';
 import type { MessageOverride, TraceRecord } from '../../../sim/index.ts';
 import { crashPlaceText } from '../trace/crash-place.ts';
 import { faultSpans, type FaultSpan } from '../trace/fault-spans.ts';

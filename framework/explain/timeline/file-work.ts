@@ -1,7 +1,7 @@
 /** Describes the writes of bulk data by the names and sizes of the files. */
-import { isHousekeeping } from '../../harness/decoded.ts';
-import { countMentions } from '../../harness/judge/subject.ts';
-import { nameText } from '../../harness/value-text.ts';
+import { isHousekeeping } from '../../common/decoded.ts';
+import { countMentions } from '../../definitions/judge/subject.ts';
+import { nameText } from '../../common/value-text.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 import type { Exchanges } from './exchanges.ts';
 import { isWhole, timeText, type Fact, type Past } from './fact.ts';

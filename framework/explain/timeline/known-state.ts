@@ -1,6 +1,6 @@
 /** Holds what one node has published and saved, and names its parts. */
-import { isComposite, isHousekeeping } from '../../harness/decoded.ts';
-import type { ViewedItem } from '../../harness/record/layer-call.ts';
+import { isComposite, isHousekeeping } from '../../common/decoded.ts';
+import type { ViewedItem } from '../../definitions/recording/layer-call.ts';
 import { canonicalJson } from '../../../sim/network/canonical-json.ts';
 import { isEqual, pathText, type Difference } from './differences.ts';
 

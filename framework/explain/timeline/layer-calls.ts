@@ -1,6 +1,6 @@
 /** Describes the calls between the layers of a node, and follows a cited request through them. */
-import type { HistoryLine } from '../../harness/define/history.ts';
-import { partsOfSubject, subjectOfRecords } from '../../harness/judge/subject.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
+import { partsOfSubject, subjectOfRecords } from '../../definitions/judge/subject.ts';
 import {
   isUnchanged,
   itemText,
@@ -8,8 +8,8 @@ import {
   layerCallText,
   type LayerCall,
   type ViewedItem,
-} from '../../harness/record/layer-call.ts';
-import { callText, operationName } from '../../harness/value-text.ts';
+} from '../../definitions/recording/layer-call.ts';
+import { callText, operationName } from '../../common/value-text.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 import { isEqual, isResultOf } from './differences.ts';
 import {

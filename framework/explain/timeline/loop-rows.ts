@@ -1,6 +1,6 @@
 /** Words the loop of a stall: each repeated step once, with its count and its changing numbers. */
-import { groupBy } from '../../harness/group-by.ts';
-import { byName } from '../../harness/lists.ts';
+import { groupBy } from '../../common/group-by.ts';
+import { byName } from '../../common/lists.ts';
 import { differences, isEqual, pathText } from './differences.ts';
 import { byTime, timeText, WHOLE, type Fact, type Past, type Row } from './fact.ts';
 import { nodesText } from './lines.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { valueText } from '../../harness/value-text.ts';
+import { valueText } from '../../common/value-text.ts';
 import { fieldsIn, mentionsIn, quoteWithMentions } from './mentions.ts';
 
 test("a field that the failure's message quotes is not abbreviated", () => {

@@ -1,5 +1,5 @@
 /** Compares the rounds of a loop, which differ only in their numbers. */
-import { isComposite } from '../../harness/decoded.ts';
+import { isComposite } from '../../common/decoded.ts';
 
 /**
  * Describes a whole value, but masks its numbers and the names that contain one. Consecutive items

@@ -1,9 +1,9 @@
 /** Finds the part of a run that precedes its failure, and the data that the failure is about. */
-import type { HistoryLine } from '../../harness/define/history.ts';
-import { layerCallOf, viewChangeOf } from '../../harness/record/layer-call.ts';
-import { CHECKED_FIELDS } from '../../harness/define/revealed.ts';
-import { partsOfSubject } from '../../harness/judge/subject.ts';
-import type { StoryLine } from '../../harness/judge/verdict.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
+import { layerCallOf, viewChangeOf } from '../../definitions/recording/layer-call.ts';
+import { CHECKED_FIELDS } from '../../definitions/define/revealed.ts';
+import { partsOfSubject } from '../../definitions/judge/subject.ts';
+import type { StoryLine } from '../../definitions/define/verdict.ts';
 import { isEvent, topicOf, Trace, type Topic, type TraceRecord } from '../../../sim/index.ts';
 import { isWhole, type Past } from './fact.ts';
 import { overriddenEvents } from './faults.ts';
@@ -15,7 +15,7 @@ import {
   quoteWithMentions,
   relatedData,
 } from './mentions.ts';
-import { valueText, withoutEscapes } from '../../harness/value-text.ts';
+import { valueText, withoutEscapes } from '../../common/value-text.ts';
 import { wholeText } from './whole-text.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 

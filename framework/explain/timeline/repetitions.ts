@@ -2,7 +2,7 @@
  * Splits a run that has missed a deadline into a stem and a loop, as TLC shows a failure of
  * liveness. The loop consists of the steps that were still being repeated at the end.
  */
-import { groupBy } from '../../harness/group-by.ts';
+import { groupBy } from '../../common/group-by.ts';
 import { byTime, type Fact, type Past } from './fact.ts';
 import { FAULT_KINDS } from './faults.ts';
 import { outlineOf } from './outline.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defineScenario } from '../../harness/define/scenario.ts';
+import { defineScenario } from '../../definitions/define/scenario.ts';
 import { makePlan } from '../../harness/run/make-plan.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { runPlan } from '../../harness/run/run-plan.ts';

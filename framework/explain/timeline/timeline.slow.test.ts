@@ -1,10 +1,10 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import type { RunResult } from '../../harness/judge/result.ts';
-import type { TimelineStyle } from '../../harness/define/timeline-focus.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
+import type { TimelineStyle } from '../../definitions/define/timeline-focus.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { Trace, World, type Env, type FaultAction, type Subject } from '../../../sim/index.ts';
-import { sum } from '../../harness/sum.ts';
+import { sum } from '../../common/sum.ts';
 import { failureTimelineLines, type TimelineOptions } from '../../report/text/failure-timeline.ts';
 import { falseLines } from '../testing/false-lines.ts';
 import { failureTimeline, type TracedFailure } from './timeline.ts';

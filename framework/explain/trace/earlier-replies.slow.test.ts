@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { RunResult } from '../../harness/judge/result.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import { Trace, type TraceRecord } from '../../../sim/index.ts';
 import { failureTimeline } from '../timeline/timeline.ts';
 import { pairRepliesByNumber, pairUnambiguousReplies } from './earlier-replies.ts';

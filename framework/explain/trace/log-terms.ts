@@ -1,5 +1,5 @@
 import type { TraceRecord } from '../../../sim/index.ts';
-import { LOG_TERMS, type Revealed } from '../../harness/define/revealed.ts';
+import { LOG_TERMS, type Revealed } from '../../definitions/define/revealed.ts';
 
 /** Returns the {@link LOG_TERMS} of each node whose log is known after an event. */
 export function logTermsAfter(

@@ -1,6 +1,6 @@
 /** Groups the records of a trace by event. */
 import { isEvent, topicOf, type TraceRecord } from '../../../sim/index.ts';
-import type { Recording } from '../../harness/record/recording.ts';
+import type { Recording } from '../../definitions/recording/recording.ts';
 
 /** An event with its notes. */
 export interface RunEvent {

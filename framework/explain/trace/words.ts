@@ -1,5 +1,5 @@
 import type { TraceRecord } from '../../../sim/index.ts';
-import { fieldsText } from '../../harness/value-text.ts';
+import { fieldsText } from '../../common/value-text.ts';
 import type { Messages } from './messages.ts';
 
 /** Maximum length of a payload on a trace line, in characters. */

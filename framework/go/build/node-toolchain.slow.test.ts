@@ -3,7 +3,7 @@ import {
   watchdogMemory,
   WatchdogReader,
   WatchdogWriter,
-} from '../../harness/workers/node-watchdog.ts';
+} from '../../loader/workers/node-watchdog.ts';
 import { hasGo } from '../testing/node-solutions.ts';
 import { runGo } from './node-toolchain.ts';
 

@@ -1,7 +1,7 @@
 /** Connects the files in library/ to the user's Go installation, through a build overlay. */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { packageFile } from '../../harness/files/node-package-file.ts';
+import { packageFile } from '../../common/node-package-file.ts';
 import { applyPatches, type Patch } from '../build/node-library-patch.ts';
 import { NATIVE_TARGET, type Toolchain } from '../build/node-toolchain.ts';
 

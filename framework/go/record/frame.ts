@@ -1,5 +1,5 @@
 /** One call of a Go function, and the evaluation of its expressions on the model of memory. */
-import type { Location, Read, ValueKind } from '../../harness/record/recording.ts';
+import type { Location, Read, ValueKind } from '../../definitions/recording/recording.ts';
 import { Cell, UNKNOWN } from './cell.ts';
 import type { Expression, ExpressionId, Operation, RecordedCode } from './code-tables.ts';
 

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { packageFile } from '../../harness/files/node-package-file.ts';
+import { packageFile } from '../../common/node-package-file.ts';
 import type { LabModule } from '../build/node-module.ts';
 import { buildTool, toolEnvironment, type CompiledLibrary } from '../build/node-tool.ts';
 import { compareVersions, requiredVersion, type Toolchain } from '../build/node-toolchain.ts';

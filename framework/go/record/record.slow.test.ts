@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { Dependencies, CodeSite } from '../../harness/record/recording.ts';
+import type { Dependencies, CodeSite } from '../../definitions/recording/recording.ts';
 import { findToolchain, NATIVE_TARGET, runGo } from '../build/node-toolchain.ts';
 import { hasGo, withFiles } from '../testing/node-solutions.ts';
 import { instrumentForRecording } from './node-instrument.ts';

@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { packageFile } from '../../harness/files/node-package-file.ts';
+import { packageFile } from '../../common/node-package-file.ts';
 import { Trace, type FaultAction } from '../../../sim/index.ts';
 import { recipeOf } from './node-build.ts';
 import { aboutOf, findModule } from '../build/node-module.ts';

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { CompileError, UserCodeError } from '../../harness/judge/user-code-error.ts';
+import { CompileError, UserCodeError } from '../../common/user-code-error.ts';
 import { roleOf } from '../build/course-packages.ts';
 import { instrumentForRecording, ownPackage, recordingFlags } from '../record/node-instrument.ts';
 import type { RecordedCode } from '../record/code-tables.ts';

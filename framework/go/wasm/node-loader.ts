@@ -1,8 +1,8 @@
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import { UsageError } from '../../common/usage-error.ts';
 import { existsSync } from 'node:fs';
-import { declaredSolution } from '../../harness/user-code/node-project.ts';
-import { filesBelow, isFolder, isSourceFile } from '../../harness/user-code/node-source-folder.ts';
-import { checkoutVersion } from '../../harness/user-code/node-checkout.ts';
+import { declaredSolution } from '../../loader/user-code/node-project.ts';
+import { filesBelow, isFolder, isSourceFile } from '../../loader/user-code/node-source-folder.ts';
+import { checkoutVersion } from '../../loader/user-code/node-checkout.ts';
 
 /** Returns true for a Go file, and for a folder that is not a TypeScript or JavaScript project. */
 export function isGoCode(path: string): boolean {

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { packageFile } from '../../harness/files/node-package-file.ts';
+import { packageFile } from '../../common/node-package-file.ts';
 import { declaredNames, removeDeclarations } from '../build/declarations.ts';
 import { withSwitchesOn } from '../build/log-switches.ts';
 import { replaceImports, type GoImport } from '../build/imports.ts';

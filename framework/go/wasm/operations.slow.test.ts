@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { loaders, packs, userModules } from '../../../scenarios/node-catalogue.ts';
-import { Target } from '../../harness/load/node-target.ts';
-import { Registry } from '../../harness/pack/registry.ts';
+import { Target } from '../../loader/load/node-target.ts';
+import { Registry } from '../../pack/registry.ts';
 import { hasGo, unlockedServer } from '../testing/node-solutions.ts';
 import { temporaryFolder } from '../testing/node-temporary.ts';
 

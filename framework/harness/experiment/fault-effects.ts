@@ -1,8 +1,8 @@
 /** Declares what each kind of fault means for the progress of a service. */
 import { nodesOf, type Messages, type NodeTarget } from '../../../sim/faults/target.ts';
 import type { FaultAction } from '../../../sim/index.ts';
-import type { FaultFamily } from '../define/cluster.ts';
-import { sum } from '../sum.ts';
+import type { FaultFamily } from '../../definitions/define/cluster.ts';
+import { sum } from '../../common/sum.ts';
 import type { Topology } from './topology.ts';
 
 type Fault<K extends FaultAction['kind']> = Extract<FaultAction, { kind: K }>;

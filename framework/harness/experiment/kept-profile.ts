@@ -1,9 +1,9 @@
 /** Decides whether the code must recover on a harsh network in a run that a user has set up. */
 import { profileByName } from '../../../sim/index.ts';
-import { profileFaults } from '../define/environment.ts';
-import { parseParams } from '../define/params.ts';
-import type { JsonObject } from '../define/plan.ts';
-import type { Scenario } from '../define/scenario.ts';
+import { profileFaults } from '../../definitions/define/environment.ts';
+import { parseParams } from '../../definitions/define/params.ts';
+import type { JsonObject } from '../../definitions/define/plan.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
 import type { Experiment } from './settings.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** Describes the nodes that a cluster has lost, and says if their loss excuses the service. */
 import { nodesOf } from '../../../sim/faults/target.ts';
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../../common/group-by.ts';
 import type { ProgressEffect } from './fault-effects.ts';
 import { survivorsOf, type Survivors } from './survivors.ts';
 import type { Topology } from './topology.ts';

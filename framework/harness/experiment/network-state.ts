@@ -1,7 +1,7 @@
 /** Compares the loss and the latency of the moment with what a service tolerates. */
 import { describeShare } from '../../../sim/faults/message-rule.ts';
 import type { FaultAction, NetworkProfile } from '../../../sim/index.ts';
-import type { ToleratedFaults } from '../define/cluster.ts';
+import type { ToleratedFaults } from '../../definitions/define/cluster.ts';
 import { longestDelayMs } from './regions.ts';
 
 export interface NetworkState {

@@ -1,12 +1,12 @@
 /** Collects how a service has fared in the periods of a run, for the report of a pass. */
-import type { HistoryLine } from '../define/history.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
 import {
   periodOutcomes,
   type Availability,
   type FaultPeriod,
   type PeriodOutcome,
-} from '../judge/availability.ts';
-import type { IntervalUs } from '../measure/outages.ts';
+} from '../../definitions/judge/availability.ts';
+import type { IntervalUs } from '../../definitions/measure/outages.ts';
 import { longestStallMs } from './stalls.ts';
 
 type OnePeriod = Omit<FaultPeriod, 'count' | 'totalMs'>;

@@ -4,8 +4,8 @@
  */
 import { nodesOf } from '../../../sim/faults/target.ts';
 import { profileByName, type FaultAction } from '../../../sim/index.ts';
-import { sum } from '../sum.ts';
-import { regionNames } from '../workload/regions.ts';
+import { sum } from '../../common/sum.ts';
+import { regionNames } from '../../definitions/define/regions.ts';
 import { groupsOf, type Topology } from './topology.ts';
 
 /** The ID of a distance is this prefix and a pair of regions, such as `eu>us`. */

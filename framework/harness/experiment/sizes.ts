@@ -1,8 +1,8 @@
 /** Applies the numbers of servers and clients to a scenario's parameters. */
 import { z } from 'zod';
 import { PlanError } from '../../../sim/index.ts';
-import type { JsonObject } from '../define/plan.ts';
-import type { Scenario } from '../define/scenario.ts';
+import type { JsonObject } from '../../definitions/define/plan.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
 import type { Experiment } from './settings.ts';
 
 /** The usual names of the parameter for the number of servers. */

@@ -1,11 +1,11 @@
 import type { World } from '../../../sim/index.ts';
-import type { NodeSets, ToleratedFaults } from '../define/cluster.ts';
-import type { PlannedNode } from '../define/auto-faults.ts';
-import type { Plan } from '../define/plan.ts';
-import type { Scenario } from '../define/scenario.ts';
-import type { Span } from '../define/span.ts';
-import type { Tester } from '../define/tester.ts';
-import { groupBy } from '../group-by.ts';
+import type { NodeSets, ToleratedFaults } from '../../definitions/define/cluster.ts';
+import type { PlannedNode } from '../../definitions/define/auto-faults.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
+import type { Span } from '../../definitions/define/span.ts';
+import type { Tester } from '../../definitions/define/tester.ts';
+import { groupBy } from '../../common/group-by.ts';
 
 /** The nodes of one plan, classified by the declaration of its cluster. */
 export interface Topology {

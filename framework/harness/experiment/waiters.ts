@@ -1,8 +1,8 @@
 /** Follows who is waiting for a service, and for how long. */
-import type { HistoryLine, HistoryWatcher } from '../define/history.ts';
+import type { HistoryLine, HistoryWatcher } from '../../definitions/define/history.ts';
 import type { World } from '../../../sim/index.ts';
-import { JOB } from '../judge/wait.ts';
-import { sum } from '../sum.ts';
+import { JOB } from '../../definitions/judge/wait.ts';
+import { sum } from '../../common/sum.ts';
 
 /** The time within which a reply that is already on its way arrives, in µs. */
 const REPLY_US = 100_000;

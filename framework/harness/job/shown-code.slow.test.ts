@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { RunResult } from '../judge/result.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import type { TargetInfo } from './job.ts';
 import { showsCode } from './shown-code.ts';
 

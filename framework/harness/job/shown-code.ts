@@ -1,5 +1,5 @@
 /** Decides whether a report, an answer or a page shows the code of a run. */
-import { isAsExpected, type RunResult } from '../judge/result.ts';
+import { isAsExpected, type RunResult } from '../../definitions/judge/result.ts';
 import type { TargetInfo } from './job.ts';
 
 /** The checks of the body of a user's property, which can fail although the lab is correct. */

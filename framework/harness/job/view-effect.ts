@@ -1,6 +1,6 @@
 /** Detects a `view()` that changes its node. Only a traced run calls it after each step. */
-import { isAsExpected, type RunResult } from '../judge/result.ts';
-import { UserCodeError } from '../judge/user-code-error.ts';
+import { isAsExpected, type RunResult } from '../../definitions/judge/result.ts';
+import { UserCodeError } from '../../common/user-code-error.ts';
 
 const REMEDY = 'Make view() only read the state';
 

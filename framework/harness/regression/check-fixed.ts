@@ -1,6 +1,6 @@
-import type { Plan } from '../define/plan.ts';
-import { FileError } from '../files/file-error.ts';
-import type { ExpectedFailure } from '../files/regression-file.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { FileError } from '../../common/file-error.ts';
+import type { ExpectedFailure } from '../../definitions/files/regression-file.ts';
 import type { JobReport } from '../job/job.ts';
 import { searchNearby, type NearbySearch } from './nearby-plans.ts';
 import { compareWithSaved } from './saved-failure.ts';

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import type { Plan } from '../define/plan.ts';
-import { defineScenario } from '../define/scenario.ts';
-import type { TestSettings } from '../files/regression-file.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { defineScenario } from '../../definitions/define/scenario.ts';
+import type { TestSettings } from '../../definitions/files/regression-file.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run } from '../run/run-plan.ts';
 import { checkFixed } from './check-fixed.ts';
-import { conflictingSetting, isRuledOut } from './ownership.ts';
+import { conflictingSetting, isRuledOut } from '../../../tools/testing/ownership.ts';
 
 const scenario = defineScenario({
   name: 'store',

@@ -1,6 +1,6 @@
-import type { ExpectedFailure } from '../files/regression-file.ts';
-import type { RunResult } from '../judge/result.ts';
-import { signatureOf } from '../judge/verdict.ts';
+import type { ExpectedFailure } from '../../definitions/files/regression-file.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
+import { signatureOf } from '../../definitions/define/verdict.ts';
 
 /** Parts of Faultlab's error messages, as files up to 0.9.0 store them and as they read today. */
 const REWORDED_ERRORS: readonly (readonly [stored: string, current: string])[] = [

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { defineScenario, type Scenario } from '../define/scenario.ts';
-import { exitCodeOf } from '../judge/exit-code.ts';
-import type { RunResult } from '../judge/result.ts';
+import { defineScenario, type Scenario } from '../../definitions/define/scenario.ts';
+import { exitCodeOf } from '../../definitions/judge/exit-code.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import { makePlan } from './make-plan.ts';
 import { nodeHost } from './node-host.ts';
 import { ESSENTIAL_ONLY } from './run-checks.ts';

@@ -1,5 +1,5 @@
 import type { Problem } from '../../../sim/index.ts';
-import type { Description } from '../define/tester.ts';
+import type { Description } from '../../definitions/define/tester.ts';
 
 /** Returns the problem of an assertion that has failed. */
 export function problemOf(check: string, problem: Description | undefined): Problem {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defineScenario, type Scenario } from '../define/scenario.ts';
+import { defineScenario, type Scenario } from '../../definitions/define/scenario.ts';
 import { makePlan } from './make-plan.ts';
 import { nodeHost } from './node-host.ts';
 import { runPlan, type Run } from './run-plan.ts';

@@ -1,6 +1,6 @@
 /** Decides what a crash does to the unsynced writes of a scenario that has chosen no disk. */
-import type { AutoFaults } from '../define/auto-faults.ts';
-import type { Scenario } from '../define/scenario.ts';
+import type { AutoFaults } from '../../definitions/define/auto-faults.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
 
 /** The default profile of a user's own scenario. */
 export const DEFAULT_DISK = 'lossy';

@@ -1,11 +1,11 @@
 /** Collects everything that limits the faults of the plans that are derived from a run. */
 import { checkBudget } from '../../../sim/index.ts';
-import type { AutoFaults } from '../define/auto-faults.ts';
-import { ours, type Implementation } from '../define/implementation.ts';
-import type { Plan } from '../define/plan.ts';
-import { isPremise, type Premises } from '../define/premises.ts';
-import type { Scenario } from '../define/scenario.ts';
-import type { FaultLimits } from '../define/tolerance.ts';
+import type { AutoFaults } from '../../definitions/define/auto-faults.ts';
+import { ours, type Implementation } from '../../definitions/define/implementation.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { isPremise, type Premises } from '../../definitions/define/premises.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
+import type { FaultLimits } from '../../definitions/define/tolerance.ts';
 import { plannedPremises } from './planned-premises.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 

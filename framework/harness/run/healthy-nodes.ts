@@ -1,5 +1,5 @@
 import { PlanError, type World } from '../../../sim/index.ts';
-import type { HealthyNodes } from '../define/tester.ts';
+import type { HealthyNodes } from '../../definitions/define/tester.ts';
 
 /**
  * Returns the nodes that are not among the healthy ones.

@@ -1,5 +1,5 @@
 /** Decides whether a run did so little that its pass would mean nothing. */
-import type { Scenario } from '../define/scenario.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 
 /**

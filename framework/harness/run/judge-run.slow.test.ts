@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { versionedKvModel } from '../../../porcupine-ts/index.ts';
-import { rulesField } from '../define/params.ts';
-import { defineScenario } from '../define/scenario.ts';
-import { failureKey } from '../judge/failure-key.ts';
-import { linearizable } from '../judge/linearizable.ts';
+import { rulesField } from '../../definitions/define/params.ts';
+import { defineScenario } from '../../definitions/define/scenario.ts';
+import { failureKey } from '../../definitions/judge/failure-key.ts';
+import { linearizable } from '../../definitions/judge/linearizable.ts';
 import { makePlan } from './make-plan.ts';
 import { nodeHost } from './node-host.ts';
 import { runPlan, type Run } from './run-plan.ts';

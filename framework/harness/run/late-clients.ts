@@ -1,5 +1,5 @@
-import type { Plan } from '../define/plan.ts';
-import type { Scenario } from '../define/scenario.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
 
 /** Returns a scenario in which the plan's clients sleep until their `startMs`. */
 export function withLateClients(scenario: Scenario, { clients }: Plan): Scenario {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { FaultAction } from '../../../sim/index.ts';
-import { defineScenario } from '../define/scenario.ts';
+import { defineScenario } from '../../definitions/define/scenario.ts';
 import { makePlan } from './make-plan.ts';
 
 const crash = (id: string): FaultAction => ({ id, kind: 'crash', node: 'a', atMs: 1 });

@@ -1,6 +1,6 @@
 /** Explains a failure during which tasks were stuck waiting for a mutex. */
 import type { BlockedMutex, World } from '../../../sim/index.ts';
-import { withoutValues, type Finding } from '../judge/verdict.ts';
+import { withoutValues, type Finding } from '../../definitions/define/verdict.ts';
 
 /** A mutex counts as stuck if it has been held, and waited for, for this long, in µs. */
 const STUCK_US = 1_000_000;

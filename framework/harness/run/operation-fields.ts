@@ -7,8 +7,8 @@ import { lockModel } from '../../../porcupine-ts/models/lock.ts';
 import { logModel } from '../../../porcupine-ts/models/log.ts';
 import { versionedKvModel } from '../../../porcupine-ts/models/versioned-kv.ts';
 import { writeOnceRegisterModel } from '../../../porcupine-ts/models/write-once-register.ts';
-import { optionalFields, strictValue } from '../define/strict-values.ts';
-import { KV_ARGS, KV_OPERATIONS } from '../define/kv-operations.ts';
+import { optionalFields, strictValue } from '../../definitions/define/strict-values.ts';
+import { KV_ARGS, KV_OPERATIONS } from '../../definitions/define/kv-operations.ts';
 
 type Side = 'input' | 'output';
 

@@ -1,7 +1,7 @@
 import type { RunMetrics, World } from '../../../sim/index.ts';
-import type { HistoryLine } from '../define/history.ts';
-import { operationName } from '../define/latency.ts';
-import { partitionPoint } from '../lists.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
+import { operationName } from '../../definitions/define/latency.ts';
+import { partitionPoint } from '../../common/lists.ts';
 
 /** An operation of a client, or a task of a job. */
 export type Work = Pick<HistoryLine, 'status' | 'invokedUs' | 'completedUs'>;

@@ -5,7 +5,7 @@
 import type { World } from '../../../sim/index.ts';
 import { Request, type Call } from '../../../sim/network/call.ts';
 import type { Incarnation } from '../../../sim/node/incarnation.ts';
-import type { Overload } from '../judge/overload.ts';
+import type { Overload } from '../../definitions/judge/overload.ts';
 
 type Queue = Pick<Overload, 'device' | 'queueMs' | 'atMs'>;
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defineScenario, type Scenario } from '../define/scenario.ts';
+import { defineScenario, type Scenario } from '../../definitions/define/scenario.ts';
 import { PassEvidence } from './pass-evidence.ts';
 
 const scenario = defineScenario({ name: 'own', description: 'checks nothing', setup() {} });

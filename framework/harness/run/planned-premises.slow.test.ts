@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { defineScenario } from '../define/scenario.ts';
+import { defineScenario } from '../../definitions/define/scenario.ts';
 import { makePlan } from './make-plan.ts';
 import { plannedPremises } from './planned-premises.ts';
 

@@ -1,9 +1,9 @@
 /** Finds the premises in a plan: the entries that its scenario supplies for its seed. */
 import { profileByName } from '../../../sim/index.ts';
 import { plainJson } from '../../../sim/network/canonical-json.ts';
-import type { Decisions, Plan } from '../define/plan.ts';
-import { entriesOf, entryName, type Premises } from '../define/premises.ts';
-import type { Scenario } from '../define/scenario.ts';
+import type { Decisions, Plan } from '../../definitions/define/plan.ts';
+import { entriesOf, entryName, type Premises } from '../../definitions/define/premises.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
 import { decisionsOf } from './make-plan.ts';
 
 /**

@@ -1,15 +1,15 @@
 import { InvariantViolation, type Problem } from '../../../sim/index.ts';
-import { CheckTable, type CheckTag } from '../define/check-table.ts';
-import type { Implementation } from '../define/implementation.ts';
-import { hasCourseRules } from '../define/params.ts';
-import type { Plan } from '../define/plan.ts';
-import type { Scenario } from '../define/scenario.ts';
-import type { Description } from '../define/tester.ts';
-import { storedCheckName } from '../judge/stored-check-names.ts';
-import type { ViolationClass } from '../judge/verdict.ts';
+import { CheckTable, type CheckTag } from '../../definitions/define/check-table.ts';
+import type { Implementation } from '../../definitions/define/implementation.ts';
+import { hasCourseRules } from '../../definitions/define/params.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
+import type { Description } from '../../definitions/define/tester.ts';
+import { storedCheckName } from '../../definitions/define/stored-check-names.ts';
+import type { ViolationClass } from '../../definitions/define/verdict.ts';
 import { checkCondition, problemOf } from './check-condition.ts';
 import type { RunOutput } from './run-output.ts';
-import { INTERNAL_ERROR, type IgnoredAdvice } from '../judge/check-class.ts';
+import { INTERNAL_ERROR, type IgnoredAdvice } from '../../definitions/define/check-class.ts';
 
 /** The parameter that turns off all safety and performance checks that are not essential. */
 export const ESSENTIAL_ONLY = 'essentialOnly';

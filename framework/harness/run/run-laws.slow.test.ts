@@ -2,12 +2,16 @@
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { RunMetrics, Trace, type Env } from '../../../sim/index.ts';
-import type { Json, Plan } from '../define/plan.ts';
-import { defineScenario, type Scenario, type ScenarioDefinition } from '../define/scenario.ts';
-import { planText } from '../define/stored-values.ts';
-import type { Tester } from '../define/tester.ts';
-import { parsePlan } from '../files/plan-file.ts';
-import { identityOf } from '../judge/result.ts';
+import type { Json, Plan } from '../../definitions/define/plan.ts';
+import {
+  defineScenario,
+  type Scenario,
+  type ScenarioDefinition,
+} from '../../definitions/define/scenario.ts';
+import { planText } from '../../definitions/define/stored-values.ts';
+import type { Tester } from '../../definitions/define/tester.ts';
+import { parsePlan } from '../../definitions/files/plan-file.ts';
+import { identityOf } from '../../definitions/judge/result.ts';
 import { makePlan } from './make-plan.ts';
 import { nodeHost } from './node-host.ts';
 import { runPlan, type Run, type RunOptions } from './run-plan.ts';

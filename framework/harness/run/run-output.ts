@@ -1,8 +1,8 @@
 import { hashString, type World } from '../../../sim/index.ts';
-import type { Span } from '../define/span.ts';
-import { CHECKED_FIELDS, type Revealed } from '../define/revealed.ts';
-import type { RunResult } from '../judge/result.ts';
-import type { TableRow } from '../define/tester.ts';
+import type { Span } from '../../definitions/define/span.ts';
+import { CHECKED_FIELDS, type Revealed } from '../../definitions/define/revealed.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
+import type { TableRow } from '../../definitions/define/tester.ts';
 import { PassEvidence } from './pass-evidence.ts';
 import type { WindowedTrace } from './trace-window.ts';
 

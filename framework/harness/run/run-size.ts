@@ -1,7 +1,7 @@
-import { MAX_OPERATIONS } from '../define/experiment-support.ts';
-import { ParamsError } from '../define/params.ts';
-import type { JsonObject } from '../define/plan.ts';
-import type { Scenario } from '../define/scenario.ts';
+import { MAX_OPERATIONS } from '../../definitions/define/experiment-support.ts';
+import { ParamsError } from '../../definitions/define/params.ts';
+import type { JsonObject } from '../../definitions/define/plan.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
 
 /**
  * Rejects a workload of a built-in scenario that could not fit in memory. The schema limits each

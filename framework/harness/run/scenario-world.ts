@@ -3,8 +3,8 @@
  * shrinking removes them by adding their names to {@link Plan.skipped}.
  */
 import { World, type FaultAction, type FaultNow, type WorldOptions } from '../../../sim/index.ts';
-import type { Plan } from '../define/plan.ts';
-import { AIMED } from '../define/tolerance.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { AIMED } from '../../definitions/define/tolerance.ts';
 
 /** The names of the injections that a run has carried out, in order. */
 export interface Injected {

@@ -1,6 +1,10 @@
 import { PlanError } from '../../../sim/index.ts';
-import { rejectUnknownOptions } from '../define/misspelled.ts';
-import type { HealthyNodes, InjectedFault, ScriptedFaultOptions } from '../define/tester.ts';
+import { rejectUnknownOptions } from '../../definitions/define/misspelled.ts';
+import type {
+  HealthyNodes,
+  InjectedFault,
+  ScriptedFaultOptions,
+} from '../../definitions/define/tester.ts';
 import { faultyNodes } from './healthy-nodes.ts';
 import type { ScenarioWorld } from './scenario-world.ts';
 import type { PassEvidence } from './pass-evidence.ts';

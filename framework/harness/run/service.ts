@@ -1,10 +1,10 @@
 /** Describes all calls of a run, including its warm-up. `../measure/` measures its load. */
-import type { Latency } from '../define/latency.ts';
-import type { Scenario } from '../define/scenario.ts';
+import type { Latency } from '../../definitions/define/latency.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 import { meetsFaults, type Work } from './operation-metrics.ts';
-import type { Measurements } from '../measure/measurements.ts';
-import { withGivenUp } from '../measure/work-record.ts';
+import type { Measurements } from '../../definitions/measure/measurements.ts';
+import { withGivenUp } from '../../definitions/measure/work-record.ts';
 
 /** The completions of a service from the start of a run to `spanMs`. */
 export interface Service {

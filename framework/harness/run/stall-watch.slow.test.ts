@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import type { JsonObject, Plan } from '../define/plan.ts';
-import { rulesField } from '../define/params.ts';
-import { ours } from '../define/implementation.ts';
-import { defineScenario, type Scenario } from '../define/scenario.ts';
-import type { Tester } from '../define/tester.ts';
-import type { RunResult } from '../judge/result.ts';
+import type { JsonObject, Plan } from '../../definitions/define/plan.ts';
+import { rulesField } from '../../definitions/define/params.ts';
+import { ours } from '../../definitions/define/implementation.ts';
+import { defineScenario, type Scenario } from '../../definitions/define/scenario.ts';
+import type { Tester } from '../../definitions/define/tester.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import { searchRuns } from '../search/search.ts';
 import { makePlan } from './make-plan.ts';
 import { nodeHost } from './node-host.ts';

@@ -3,7 +3,7 @@
  * forever would otherwise use minutes of CPU time before the run reaches its limit of virtual time.
  */
 import type { World } from '../../../sim/index.ts';
-import type { History, HistoryLine } from '../define/history.ts';
+import type { History, HistoryLine } from '../../definitions/define/history.ts';
 
 /** The interval at which a run is examined, in ms. */
 export const STALL_POLL_MS = 5000;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { HistoryLine } from '../define/history.ts';
-import type { Finding } from '../judge/verdict.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
+import type { Finding } from '../../definitions/define/verdict.ts';
 import { withStuckOperations } from './stuck-operations.ts';
 
 const LATE: Finding = { verdict: 'violation', check: 'the run finishes', message: 'late' };

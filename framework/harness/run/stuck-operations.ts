@@ -1,8 +1,8 @@
 /** Says at a missed deadline which operation is stuck, or that the operations are only slow. */
-import { isAwaited, type HistoryLine } from '../define/history.ts';
-import { stuckOperations } from '../judge/subject.ts';
-import type { Finding } from '../judge/verdict.ts';
-import { callText, valueText } from '../value-text.ts';
+import { isAwaited, type HistoryLine } from '../../definitions/define/history.ts';
+import { stuckOperations } from '../../definitions/judge/subject.ts';
+import type { Finding } from '../../definitions/define/verdict.ts';
+import { callText, valueText } from '../../common/value-text.ts';
 
 /** Operations keep returning if one has returned this recently, in µs. */
 const RECENT_US = 1_000_000;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { defineScenario } from '../define/scenario.ts';
-import type { Tester } from '../define/tester.ts';
+import { defineScenario } from '../../definitions/define/scenario.ts';
+import type { Tester } from '../../definitions/define/tester.ts';
 import { makePlan } from './make-plan.ts';
 import { nodeHost } from './node-host.ts';
 import { runPlan } from './run-plan.ts';

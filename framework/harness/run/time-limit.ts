@@ -2,13 +2,13 @@
  * A run's limit of virtual time counts from the end of the faults that a search has added.
  * Otherwise a few long outages would fail a correct protocol that has long timeouts.
  */
-import { delayMs } from '../define/combined-faults.ts';
-import { AIMED } from '../define/tolerance.ts';
-import { sum } from '../sum.ts';
+import { delayMs } from '../../definitions/define/combined-faults.ts';
+import { AIMED } from '../../definitions/define/tolerance.ts';
+import { sum } from '../../common/sum.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 import { STALL_POLL_MS } from './stall-watch.ts';
-import { hasProgressed } from '../define/progress.ts';
-import { DEFAULT_LIMIT_MS } from '../define/scenario.ts';
+import { hasProgressed } from '../../definitions/define/progress.ts';
+import { DEFAULT_LIMIT_MS } from '../../definitions/define/scenario.ts';
 
 /** Runs the world until the scenario ends, stalls, or reaches its limit of time or events. */
 export async function runToLimit(tester: ScenarioTester, yieldEvery: number): Promise<void> {

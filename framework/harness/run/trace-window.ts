@@ -1,7 +1,7 @@
 /** Records only a window of a run that is too long for a page. */
 import { Trace, type TraceRecord } from '../../../sim/index.ts';
 import { isEvent } from '../../../sim/trace/record.ts';
-import type { IntervalUs } from '../measure/outages.ts';
+import type { IntervalUs } from '../../definitions/measure/outages.ts';
 
 /** The time to record. The window ends early when the trace has `maxRecords`. */
 export interface WindowRequest extends IntervalUs {

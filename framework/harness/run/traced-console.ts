@@ -1,6 +1,6 @@
 import type { Trace, TraceRecord } from '../../../sim/index.ts';
-import { nodeLogLine } from '../introspection.ts';
-import { valueText } from '../value-text.ts';
+import { nodeLogLine } from '../../common/introspection.ts';
+import { valueText } from '../../common/value-text.ts';
 
 /** Every platform has a console, although the language does not define one. */
 declare const console: object;

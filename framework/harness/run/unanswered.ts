@@ -1,7 +1,7 @@
 /** Recognizes a recorded operation that has given up without saying so. */
 import type { World } from '../../../sim/index.ts';
 import type { Owner } from '../../../sim/kernel/event.ts';
-import { NO_ANSWER } from '../define/history.ts';
+import { NO_ANSWER } from '../../definitions/define/history.ts';
 
 /** The RPCs of one incarnation of a node, which are numbered from 1. */
 interface Requests {

@@ -1,13 +1,17 @@
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import type { Env, Program } from '../../../sim/index.ts';
-import type { Check } from '../judge/check.ts';
-import { eventLimit, ours } from '../define/implementation.ts';
-import { finishAfterHealing, phaseFields } from '../define/phases.ts';
-import { defineScenario, type Scenario, type ScenarioDefinition } from '../define/scenario.ts';
-import type { RunResult } from '../judge/result.ts';
+import type { Check } from '../../definitions/define/check.ts';
+import { eventLimit, ours } from '../../definitions/define/implementation.ts';
+import { finishAfterHealing, phaseFields } from '../../definitions/define/phases.ts';
+import {
+  defineScenario,
+  type Scenario,
+  type ScenarioDefinition,
+} from '../../definitions/define/scenario.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import { compareWithSaved } from '../regression/saved-failure.ts';
-import { exitCodeOf } from '../judge/exit-code.ts';
+import { exitCodeOf } from '../../definitions/judge/exit-code.ts';
 import { summarise } from '../sweep/tally.ts';
 import { makePlan } from './make-plan.ts';
 import { nodeHost } from './node-host.ts';

@@ -1,6 +1,6 @@
 /** The ways in which a trigger can disturb a node. */
 import type { InterceptedMessage, OverrideFate } from '../../../sim/index.ts';
-import type { AutoFaultKind } from '../define/auto-faults.ts';
+import type { AutoFaultKind } from '../../definitions/define/auto-faults.ts';
 import type { Injector } from './injector.ts';
 import { nodeFaults, type NodeFault, type Start } from './node-faults.ts';
 

@@ -1,6 +1,6 @@
 import type { FaultAction, MessageOverride } from '../../../sim/index.ts';
-import type { Plan } from '../define/plan.ts';
-import { AIMED, type PlanLimiter } from '../define/tolerance.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { AIMED, type PlanLimiter } from '../../definitions/define/tolerance.ts';
 import { withDeadline } from './durations.ts';
 import type { Observer } from './observer.ts';
 

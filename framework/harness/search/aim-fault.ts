@@ -3,9 +3,9 @@
  * steps, which a fault at a random time rarely hits.
  */
 import type { Random } from '../../../sim/index.ts';
-import type { AutoFaultKind } from '../define/auto-faults.ts';
-import type { Plan } from '../define/plan.ts';
-import { groupBy } from '../group-by.ts';
+import type { AutoFaultKind } from '../../definitions/define/auto-faults.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { groupBy } from '../../common/group-by.ts';
 import type { ObservedPlan } from './add-faults.ts';
 import { logUniform, longestFaultMs } from './durations.ts';
 import { exposedTargets } from './exposure.ts';

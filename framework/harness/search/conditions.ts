@@ -4,7 +4,7 @@
  * standard scenarios of a system both draw from here.
  */
 import type { Messages, Random } from '../../../sim/index.ts';
-import type { AutoFaultKind, DiskSetting } from '../define/auto-faults.ts';
+import type { AutoFaultKind, DiskSetting } from '../../definitions/define/auto-faults.ts';
 import { logUniform } from './durations.ts';
 import { nodeFaults, type NodeFault } from './node-faults.ts';
 import type { Stage } from './stage.ts';

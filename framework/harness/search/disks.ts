@@ -3,8 +3,8 @@
  * other profile, because those also set what a protocol may assume, such as the timeout of a call.
  */
 import type { Random } from '../../../sim/index.ts';
-import type { AutoFaultKind } from '../define/auto-faults.ts';
-import type { Plan } from '../define/plan.ts';
+import type { AutoFaultKind } from '../../definitions/define/auto-faults.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
 
 /** The profiles of the setting `unsynced`. None of them leaves a hole in a file. */
 const UNSYNCED_DISKS = ['lossy', 'torn', 'torn-4096', 'reordered'];

@@ -1,5 +1,5 @@
 import type { FaultAction, Random } from '../../../sim/index.ts';
-import type { PlanLimiter } from '../define/tolerance.ts';
+import type { PlanLimiter } from '../../definitions/define/tolerance.ts';
 import { wholeUs } from '../shrink/numbers.ts';
 import type { Observer } from './observer.ts';
 

@@ -1,4 +1,4 @@
-import type { AutoFaultKind } from '../define/auto-faults.ts';
+import type { AutoFaultKind } from '../../definitions/define/auto-faults.ts';
 import { TESTER } from '../run/scenario-tester.ts';
 import type { ObservedPlan } from './add-faults.ts';
 import { exposedTargets } from './exposure.ts';

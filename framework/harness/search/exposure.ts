@@ -4,8 +4,8 @@ import {
   isDiskSetting,
   type AutoFaultKind,
   type UntriedFaults,
-} from '../define/auto-faults.ts';
-import type { PlanLimiter } from '../define/tolerance.ts';
+} from '../../definitions/define/auto-faults.ts';
+import type { PlanLimiter } from '../../definitions/define/tolerance.ts';
 import type { Observer } from './observer.ts';
 
 /** The limits of a search, and what it has observed in a run without added faults. */

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { Scenario } from '../define/scenario.ts';
-import { packageFile } from '../files/node-package-file.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
+import { packageFile } from '../../common/node-package-file.ts';
 import { makePlan, startOfSearch } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan } from '../run/run-plan.ts';

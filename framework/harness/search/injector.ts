@@ -6,9 +6,9 @@ import type {
   Random,
   World,
 } from '../../../sim/index.ts';
-import { type Plan, lasting } from '../define/plan.ts';
-import type { InjectedFault } from '../define/tester.ts';
-import type { PlanLimiter } from '../define/tolerance.ts';
+import { type Plan, lasting } from '../../definitions/define/plan.ts';
+import type { InjectedFault } from '../../definitions/define/tester.ts';
+import type { PlanLimiter } from '../../definitions/define/tolerance.ts';
 import { nextFaultId, type ObservedPlan } from './add-faults.ts';
 import { drawTimeoutMs, longestFaultMs, withDeadline } from './durations.ts';
 import { connectionsOf, type Ends } from './exposure.ts';

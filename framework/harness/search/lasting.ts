@@ -1,6 +1,6 @@
 import type { Random } from '../../../sim/index.ts';
-import { optionalKinds } from '../define/auto-faults.ts';
-import { type Plan, lasting } from '../define/plan.ts';
+import { optionalKinds } from '../../definitions/define/auto-faults.ts';
+import { type Plan, lasting } from '../../definitions/define/plan.ts';
 import { nextFaultId, withFault, type ObservedPlan } from './add-faults.ts';
 import { addConditions, type ConditionStage } from './conditions.ts';
 import { drawTimeoutMs, longestFaultMs, MAX_CLOCK_MS } from './durations.ts';

@@ -2,9 +2,13 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DiskError, type Env } from '../../../sim/index.ts';
-import { autoFaultKinds, type AutoFaultKind, type AutoFaults } from '../define/auto-faults.ts';
-import type { Plan } from '../define/plan.ts';
-import { defineScenario, type Scenario } from '../define/scenario.ts';
+import {
+  autoFaultKinds,
+  type AutoFaultKind,
+  type AutoFaults,
+} from '../../definitions/define/auto-faults.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { defineScenario, type Scenario } from '../../definitions/define/scenario.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';

@@ -1,5 +1,5 @@
 import type { InterceptedMessage } from '../../../sim/index.ts';
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../../common/group-by.ts';
 import type { Strategy } from './injector.ts';
 
 /** The number of rounds after which the network works normally again. */

@@ -1,6 +1,6 @@
 /** The faults with which the search disturbs one node. All strategies share them. */
 import type { FaultAction } from '../../../sim/index.ts';
-import { GRACE_MS } from '../define/searched-faults.ts';
+import { GRACE_MS } from '../../definitions/define/searched-faults.ts';
 import type { NodeEffect } from './observer.ts';
 import type { Stage } from './stage.ts';
 

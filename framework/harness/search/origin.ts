@@ -1,7 +1,7 @@
-import { isDiskSetting } from '../define/auto-faults.ts';
-import type { Plan } from '../define/plan.ts';
-import { withOnlyPremises } from '../define/premises.ts';
-import { isAsExpected } from '../judge/result.ts';
+import { isDiskSetting } from '../../definitions/define/auto-faults.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { withOnlyPremises } from '../../definitions/define/premises.ts';
+import { isAsExpected } from '../../definitions/judge/result.ts';
 import { withSearchedDisk } from './disks.ts';
 import { searchedKinds } from './exposure.ts';
 import { observe, type Runner, type SearchRun } from './runner.ts';

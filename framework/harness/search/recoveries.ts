@@ -4,7 +4,7 @@
  * also keep the nodes that could repair it out of the way.
  */
 import type { FaultAction, InterceptedMessage } from '../../../sim/index.ts';
-import type { InjectedFault } from '../define/tester.ts';
+import type { InjectedFault } from '../../definitions/define/tester.ts';
 import type { Injector, Strategy } from './injector.ts';
 
 /** The number of outages after which the network works normally again. */

@@ -1,6 +1,6 @@
-import type { Plan } from '../define/plan.ts';
-import type { SingleFaultCount } from '../define/search-extent.ts';
-import { PlanLimiter } from '../define/tolerance.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import type { SingleFaultCount } from '../../definitions/define/search-extent.ts';
+import { PlanLimiter } from '../../definitions/define/tolerance.ts';
 import type { Run, RunOptions } from '../run/run-plan.ts';
 import type { ObservedPlan } from './add-faults.ts';
 import type { SearchedKinds } from './exposure.ts';

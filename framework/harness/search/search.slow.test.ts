@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { Env, FaultAction } from '../../../sim/index.ts';
-import type { AutoFaults } from '../define/auto-faults.ts';
-import type { Plan } from '../define/plan.ts';
-import { defineScenario, type Scenario } from '../define/scenario.ts';
-import { searchedFaults, settingsFor } from '../define/searched-faults.ts';
-import type { FinishedRun } from '../judge/check.ts';
+import type { AutoFaults } from '../../definitions/define/auto-faults.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { defineScenario, type Scenario } from '../../definitions/define/scenario.ts';
+import { searchedFaults, settingsFor } from '../../definitions/define/searched-faults.ts';
+import type { FinishedRun } from '../../definitions/define/check.ts';
 import { isDiskChosen, makePlan, startOfSearch } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';

@@ -1,10 +1,10 @@
 import { PlanError, Streams } from '../../../sim/index.ts';
-import { checkAutoFaults, isDiskSetting } from '../define/auto-faults.ts';
-import type { Plan } from '../define/plan.ts';
-import type { SearchExtent } from '../define/search-extent.ts';
-import { aimedEntries } from '../define/tolerance.ts';
-import { groupBy } from '../group-by.ts';
-import { isAsExpected } from '../judge/result.ts';
+import { checkAutoFaults, isDiskSetting } from '../../definitions/define/auto-faults.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import type { SearchExtent } from '../../definitions/define/search-extent.ts';
+import { aimedEntries } from '../../definitions/define/tolerance.ts';
+import { groupBy } from '../../common/group-by.ts';
+import { isAsExpected } from '../../definitions/judge/result.ts';
 import type { Run, RunOptions } from '../run/run-plan.ts';
 import { drawKinds, withAimedFault } from './aim-fault.ts';
 import { MAX_CONDITIONS } from './conditions.ts';

@@ -1,5 +1,5 @@
-import type { Plan } from '../define/plan.ts';
-import type { Scenario } from '../define/scenario.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
 
 /** The seeds whose plans show whether a scenario has its own faults. */
 const SEEDS = Array.from({ length: 10 }, (_, i) => String(i + 1));

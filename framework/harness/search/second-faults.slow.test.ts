@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { fleet } from '../define/fleet.ts';
-import { defineScenario, type Scenario } from '../define/scenario.ts';
-import { aimedEntries } from '../define/tolerance.ts';
+import { fleet } from '../../definitions/define/fleet.ts';
+import { defineScenario, type Scenario } from '../../definitions/define/scenario.ts';
+import { aimedEntries } from '../../definitions/define/tolerance.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan } from '../run/run-plan.ts';

@@ -3,7 +3,7 @@
  * several others, so only one run per outcome is continued. Runs with the same outcome can still
  * differ in their state, so this does not cover all pairs of faults.
  */
-import { isAsExpected } from '../judge/result.ts';
+import { isAsExpected } from '../../definitions/judge/result.ts';
 import type { Runner, SearchRun } from './runner.ts';
 import {
   listFaults,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { DiskError } from '../../../sim/index.ts';
-import type { AutoFaults } from '../define/auto-faults.ts';
-import { defineScenario, type Scenario } from '../define/scenario.ts';
-import { addExtents, type SearchExtent } from '../define/search-extent.ts';
+import type { AutoFaults } from '../../definitions/define/auto-faults.ts';
+import { defineScenario, type Scenario } from '../../definitions/define/scenario.ts';
+import { addExtents, type SearchExtent } from '../../definitions/define/search-extent.ts';
 import { makePlan, startOfSearch, type PlanOverrides } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan } from '../run/run-plan.ts';

@@ -3,10 +3,10 @@
  * the added fault, so each of these faults meets the site that it names.
  */
 import { Streams, type World } from '../../../sim/index.ts';
-import type { Plan } from '../define/plan.ts';
-import type { SingleFaultCount } from '../define/search-extent.ts';
-import { groupBy } from '../group-by.ts';
-import { isAsExpected } from '../judge/result.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import type { SingleFaultCount } from '../../definitions/define/search-extent.ts';
+import { groupBy } from '../../common/group-by.ts';
+import { isAsExpected } from '../../definitions/judge/result.ts';
 import { longestFaultMs } from './durations.ts';
 import { excludedFaults } from './excluded-faults.ts';
 import { Observer } from './observer.ts';

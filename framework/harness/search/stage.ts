@@ -1,5 +1,5 @@
 import type { FaultAction, Random } from '../../../sim/index.ts';
-import type { InjectedFault } from '../define/tester.ts';
+import type { InjectedFault } from '../../definitions/define/tester.ts';
 import type { Ends } from './exposure.ts';
 
 /**

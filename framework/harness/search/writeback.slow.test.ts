@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Env } from '../../../sim/index.ts';
-import { mayAffect, type AutoFaults } from '../define/auto-faults.ts';
-import { defineScenario, type Scenario } from '../define/scenario.ts';
+import { mayAffect, type AutoFaults } from '../../definitions/define/auto-faults.ts';
+import { defineScenario, type Scenario } from '../../definitions/define/scenario.ts';
 import { makePlan, startOfSearch } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan } from '../run/run-plan.ts';

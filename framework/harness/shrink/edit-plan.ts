@@ -1,5 +1,5 @@
 import type { FaultAction, MessageOverride } from '../../../sim/index.ts';
-import type { ClientPlan, Intent, Plan } from '../define/plan.ts';
+import type { ClientPlan, Intent, Plan } from '../../definitions/define/plan.ts';
 
 /** Helpers that return a copy of a plan with one item changed. IDs are preserved. */
 

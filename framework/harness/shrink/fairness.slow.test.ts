@@ -2,10 +2,14 @@ import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import { planLines } from '../../report/text/shrink.ts';
 import { drawJepsen, type FaultAction } from '../../../sim/index.ts';
-import { drawWorld } from '../define/chaos.ts';
-import type { Plan } from '../define/plan.ts';
-import { defineScenario, type DrawStream, type Scenario } from '../define/scenario.ts';
-import { failureKey } from '../judge/failure-key.ts';
+import { drawWorld } from '../../definitions/define/chaos.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import {
+  defineScenario,
+  type DrawStream,
+  type Scenario,
+} from '../../definitions/define/scenario.ts';
+import { failureKey } from '../../definitions/judge/failure-key.ts';
 import { misfitTexts } from '../regression/misfits.ts';
 import { compareWithSaved } from '../regression/saved-failure.ts';
 import { makePlan } from '../run/make-plan.ts';

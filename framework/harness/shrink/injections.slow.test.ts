@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Implementation } from '../define/implementation.ts';
-import { defineScenario, type Scenario } from '../define/scenario.ts';
-import { parsePlan } from '../files/plan-file.ts';
+import type { Implementation } from '../../definitions/define/implementation.ts';
+import { defineScenario, type Scenario } from '../../definitions/define/scenario.ts';
+import { parsePlan } from '../../definitions/files/plan-file.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan } from '../run/run-plan.ts';

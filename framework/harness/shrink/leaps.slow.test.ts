@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { FaultAction } from '../../../sim/index.ts';
-import { defineScenario } from '../define/scenario.ts';
+import { defineScenario } from '../../definitions/define/scenario.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { shrink } from '../testing/shrink.ts';
-import type { Plan } from '../define/plan.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
 import { runPlan } from '../run/run-plan.ts';
 import { noLateFaults } from './passes.ts';
 import { trialRunOf, type TrialRun } from './trial-run.ts';

@@ -5,8 +5,8 @@
  * cheaper still.
  */
 import { Streams, type Random } from '../../../sim/index.ts';
-import type { JsonObject, Plan } from '../define/plan.ts';
-import { hasAimedFaults } from '../define/tolerance.ts';
+import type { JsonObject, Plan } from '../../definitions/define/plan.ts';
+import { hasAimedFaults } from '../../definitions/define/tolerance.ts';
 import { skipping } from './edit-plan.ts';
 import type { Pass } from './passes.ts';
 import { withoutInterval } from './retime.ts';

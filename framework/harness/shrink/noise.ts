@@ -1,7 +1,7 @@
 import type { FaultAction, MessageOverride } from '../../../sim/index.ts';
-import type { Plan } from '../define/plan.ts';
-import { simplestProfile } from '../define/premises.ts';
-import { AIMED, hasAimedFaults } from '../define/tolerance.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { simplestProfile } from '../../definitions/define/premises.ts';
+import { AIMED, hasAimedFaults } from '../../definitions/define/tolerance.ts';
 import { withoutOptionalFaults } from './fairness.ts';
 import { minimise } from './minimise.ts';
 import type { Pass } from './passes.ts';

@@ -1,5 +1,5 @@
-import type { ClientPlan, Json, Plan } from '../define/plan.ts';
-import { AIMED } from '../define/tolerance.ts';
+import type { ClientPlan, Json, Plan } from '../../definitions/define/plan.ts';
+import { AIMED } from '../../definitions/define/tolerance.ts';
 import { lowest, fewerNames } from './minimise.ts';
 import type { Pass } from './passes.ts';
 import { withClient, withFault, withIntent } from './edit-plan.ts';

@@ -1,5 +1,5 @@
 import type { MessageOverride, OverrideFate } from '../../../sim/index.ts';
-import type { ClientPlan, Plan } from '../define/plan.ts';
+import type { ClientPlan, Plan } from '../../definitions/define/plan.ts';
 import { lowest } from './minimise.ts';
 import type { Pass } from './passes.ts';
 import { withClient, withOverride } from './edit-plan.ts';

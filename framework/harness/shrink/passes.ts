@@ -1,4 +1,4 @@
-import type { JsonObject, Plan } from '../define/plan.ts';
+import type { JsonObject, Plan } from '../../definitions/define/plan.ts';
 import type { Injected } from '../run/scenario-world.ts';
 import { intentPlaces, skipping, withOnlyIntents } from './edit-plan.ts';
 import { minimise } from './minimise.ts';

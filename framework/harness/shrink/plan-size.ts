@@ -1,4 +1,4 @@
-import type { Plan } from '../define/plan.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
 import type { Injected } from '../run/scenario-world.ts';
 
 /** The counts by which shrinking measures a plan and its run. */

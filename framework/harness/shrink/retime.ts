@@ -3,9 +3,9 @@
  * which they were aimed, so a plain removal passes. They have to move with it.
  */
 import type { FaultAction, MessageOverride } from '../../../sim/index.ts';
-import { delayMs } from '../define/combined-faults.ts';
-import type { Plan } from '../define/plan.ts';
-import { aimedEntries, hasAimedFaults } from '../define/tolerance.ts';
+import { delayMs } from '../../definitions/define/combined-faults.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { aimedEntries, hasAimedFaults } from '../../definitions/define/tolerance.ts';
 import { wholeUs } from './numbers.ts';
 import type { Pass } from './passes.ts';
 

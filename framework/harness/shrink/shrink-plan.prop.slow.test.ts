@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { PlanError, type FaultAction, type MessageOverride } from '../../../sim/index.ts';
-import type { ClientPlan, Plan } from '../define/plan.ts';
-import { VERSION } from '../define/version.ts';
+import type { ClientPlan, Plan } from '../../definitions/define/plan.ts';
+import { VERSION } from '../../common/version.ts';
 import { shrinkPlan, type ShrinkLimits, type Shrunk } from './shrink-plan.ts';
 import type { RunPlan, TrialRun } from './trial-run.ts';
 

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { packs } from '../../../scenarios/catalogue.ts';
-import type { Implementation } from '../define/implementation.ts';
-import { Registry } from '../pack/registry.ts';
-import { defineScenario } from '../define/scenario.ts';
+import type { Implementation } from '../../definitions/define/implementation.ts';
+import { Registry } from '../../pack/registry.ts';
+import { defineScenario } from '../../definitions/define/scenario.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan } from '../run/run-plan.ts';
 import { shrink } from '../testing/shrink.ts';
-import type { Plan } from '../define/plan.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
 
 const host = nodeHost();
 const registry = new Registry(packs);

@@ -1,5 +1,5 @@
 import type { FaultAction } from '../../../sim/index.ts';
-import { parseFaults } from '../files/plan-file.ts';
+import { parseFaults } from '../../definitions/files/plan-file.ts';
 import { fewerNames } from './minimise.ts';
 import type { Pass } from './passes.ts';
 import { withFault } from './edit-plan.ts';

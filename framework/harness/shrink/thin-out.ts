@@ -5,7 +5,7 @@
  * rest of its runs on single items. This pass keeps making large removals instead.
  */
 import { type Random, Streams } from '../../../sim/index.ts';
-import type { Plan } from '../define/plan.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
 import { intentPlaces, withOnlyIntents } from './edit-plan.ts';
 import type { Pass } from './passes.ts';
 import { countIntents } from './plan-size.ts';

@@ -1,7 +1,7 @@
 import type { MessageOverride } from '../../../sim/index.ts';
-import type { Plan } from '../define/plan.ts';
-import { PlanLimiter } from '../define/tolerance.ts';
-import { failureKey, isSameFailure } from '../judge/failure-key.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { PlanLimiter } from '../../definitions/define/tolerance.ts';
+import { failureKey, isSameFailure } from '../../definitions/judge/failure-key.ts';
 import { Fairness } from './fairness.ts';
 import { isRefusal, RUN_COST, type RunPlan, type TrialRun } from './trial-run.ts';
 import { plainJson } from '../../../sim/network/canonical-json.ts';

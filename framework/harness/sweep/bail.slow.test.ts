@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ExitCode } from '../judge/exit-code.ts';
+import { ExitCode } from '../../definitions/judge/exit-code.ts';
 import { Bail } from './bail.ts';
 
 test('--bail counts failures, but neither passes nor inconclusive results', () => {

@@ -1,5 +1,5 @@
 /** The rule of `--bail`, which `sweep`, `suite`, `test` and `grade` share. */
-import { ExitCode } from '../judge/exit-code.ts';
+import { ExitCode } from '../../definitions/judge/exit-code.ts';
 
 /** Returns true if a seed or a test has failed. An inconclusive result is no failure. */
 export function isFailureCode(exitCode: number): boolean {

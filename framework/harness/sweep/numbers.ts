@@ -1,6 +1,6 @@
 /** Names every number that a run records, for `--measure` and `--csv`. */
-import type { RunResult } from '../judge/result.ts';
-import type { Measurements, Percentiles } from '../measure/measurements.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
+import type { Measurements, Percentiles } from '../../definitions/measure/measurements.ts';
 import { quantitiesOf, quantity, timeOf, type Quantity } from './quantities.ts';
 
 /** The keys and labels of the counters whose stored names are terse. */

@@ -5,7 +5,7 @@ import {
   type Measurements,
   type PercentileName,
   type Percentiles,
-} from '../measure/measurements.ts';
+} from '../../definitions/measure/measurements.ts';
 
 /** One number of a run. */
 export interface Quantity {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { Latencies, Latency } from '../define/latency.ts';
-import type { RunResult } from '../judge/result.ts';
-import type { Verdict } from '../judge/verdict.ts';
-import { exitCodeOf, exitCodeOfVerdict, worstExitCode } from '../judge/exit-code.ts';
+import type { Latencies, Latency } from '../../definitions/define/latency.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
+import type { Verdict } from '../../definitions/define/verdict.ts';
+import { exitCodeOf, exitCodeOfVerdict, worstExitCode } from '../../definitions/judge/exit-code.ts';
 import { median } from './summary.ts';
 import { summarise } from './tally.ts';
 

@@ -1,7 +1,7 @@
 /** Sums up what the passing runs of a sweep have survived. */
-import { periodOutcomes, type PeriodOutcome } from '../judge/availability.ts';
-import type { RunResult } from '../judge/result.ts';
-import { LONG_WAIT_MS, type Wait } from '../judge/wait.ts';
+import { periodOutcomes, type PeriodOutcome } from '../../definitions/judge/availability.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
+import { LONG_WAIT_MS, type Wait } from '../../definitions/judge/wait.ts';
 
 /** A statement that holds for some seeds, in the words of the first one. */
 export interface Occurrence {

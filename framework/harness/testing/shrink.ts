@@ -1,6 +1,6 @@
-import { ours } from '../define/implementation.ts';
-import type { Plan } from '../define/plan.ts';
-import type { Scenario } from '../define/scenario.ts';
+import { ours } from '../../definitions/define/implementation.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
 import { runPlan, type RunOptions } from '../run/run-plan.ts';
 import { shrinkPlan, type ShrinkLimits, type Shrunk } from '../shrink/shrink-plan.ts';
 import { trialRunOf, type RunPlan, type TrialRun } from '../shrink/trial-run.ts';

@@ -5,9 +5,9 @@
  */
 import * as fc from 'fast-check';
 import type { Env } from '../../../sim/index.ts';
-import type { AutoFaults } from '../define/auto-faults.ts';
-import { defineScenario, type Scenario } from '../define/scenario.ts';
-import type { Tester } from '../define/tester.ts';
+import type { AutoFaults } from '../../definitions/define/auto-faults.ts';
+import { defineScenario, type Scenario } from '../../definitions/define/scenario.ts';
+import type { Tester } from '../../definitions/define/tester.ts';
 
 /** Each weak step, with settings of `autoFaults` under which one fault exposes it. */
 const WEAKNESSES = [

@@ -1,16 +1,11 @@
 /** Evaluates a system's cluster view on a finished run, so that a page can store the results. */
 import { Trace, type Subject, type TraceColumns } from '../../../sim/index.ts';
-import type { ClusterState } from '../../harness/pack/cluster-state.ts';
-import type {
-  ClientRequest,
-  ClusterView,
-  Layout,
-  NodeLook,
-} from '../../harness/pack/cluster-view.ts';
-import type { DataTable, LogGrid, Panel, PanelKind } from '../../harness/pack/panels.ts';
-import type { View } from '../../harness/pack/view.ts';
+import type { ClusterState } from '../../pack/cluster-state.ts';
+import type { ClientRequest, ClusterView, Layout, NodeLook } from '../../pack/cluster-view.ts';
+import type { DataTable, LogGrid, Panel, PanelKind } from '../../pack/panels.ts';
+import type { View } from '../../pack/view.ts';
 import type { JobReport } from '../../harness/job/job.ts';
-import { byName } from '../../harness/lists.ts';
+import { byName } from '../../common/lists.ts';
 import { clusterViewOf, withoutOperations, withoutState } from './default-view.ts';
 import { ReplayedState, type ReplayedNode } from './replayed-state.ts';
 

@@ -1,9 +1,9 @@
 /** The parts of a cluster view that a pack gets if it does not define them. */
-import { callText, valueText } from '../../harness/value-text.ts';
-import type { NodeState } from '../../harness/pack/cluster-state.ts';
-import type { ClusterView, NodeLook } from '../../harness/pack/cluster-view.ts';
-import type { Panel } from '../../harness/pack/panels.ts';
-import type { FieldsView, LogView, View } from '../../harness/pack/view.ts';
+import { callText, valueText } from '../../common/value-text.ts';
+import type { NodeState } from '../../pack/cluster-state.ts';
+import type { ClusterView, NodeLook } from '../../pack/cluster-view.ts';
+import type { Panel } from '../../pack/panels.ts';
+import type { FieldsView, LogView, View } from '../../pack/view.ts';
 
 /** The maximum number of fields in the default table. */
 const MAX_COLUMNS = 4;

@@ -7,10 +7,10 @@ import type {
   FieldUpdate,
   NodeState,
   StoredEntry,
-} from '../../harness/pack/cluster-state.ts';
-import type { HistoryLine } from '../../harness/define/history.ts';
-import type { LogChange, RowChange } from '../../harness/pack/view.ts';
-import type { Revealed } from '../../harness/define/revealed.ts';
+} from '../../pack/cluster-state.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
+import type { LogChange, RowChange } from '../../pack/view.ts';
+import type { Revealed } from '../../definitions/define/revealed.ts';
 import { isArrival, messageOf, requestOf } from '../../explain/trace/messages.ts';
 import { NodeStatuses } from '../trace/statuses.ts';
 

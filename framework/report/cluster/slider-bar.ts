@@ -1,7 +1,7 @@
 /** Measures the consequence of one position of a lesson's slider. */
-import type { Registry } from '../../harness/pack/registry.ts';
-import { executeSpec, type Engine } from '../../harness/live/execute-spec.ts';
-import { stepSpec, type Lesson } from '../../harness/pack/lesson.ts';
+import type { Registry } from '../../pack/registry.ts';
+import { executeSpec, type Engine } from '../../loader/live/execute-spec.ts';
+import { stepSpec, type Lesson } from '../../pack/lesson.ts';
 import { finalState } from './cluster-data.ts';
 
 export interface SliderBar {

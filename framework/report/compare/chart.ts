@@ -1,5 +1,5 @@
 /** Draws one quantity of a comparison against its first variable, with a line per other value. */
-import { groupBy } from '../../harness/group-by.ts';
+import { groupBy } from '../../common/group-by.ts';
 import type { Spread } from '../../harness/sweep/quantities.ts';
 import { scaleOf } from '../figure/scale.ts';
 import { dot, pointsOf, type Place } from '../figure/series.ts';

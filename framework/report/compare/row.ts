@@ -1,4 +1,4 @@
-import type { ComparisonRow } from '../../harness/files/sweep-file.ts';
+import type { ComparisonRow } from '../../definitions/files/sweep-file.ts';
 import type { Spread } from '../../harness/sweep/quantities.ts';
 import type { EndedSweep } from '../../harness/sweep/summary.ts';
 

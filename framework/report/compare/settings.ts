@@ -1,5 +1,5 @@
 /** States the settings that the rows of a comparison share, and those in which they differ. */
-import { groupBy } from '../../harness/group-by.ts';
+import { groupBy } from '../../common/group-by.ts';
 import { rounded } from '../text/measurements.ts';
 import { counted } from '../text/run.ts';
 import { rowsName, type Row } from './row.ts';

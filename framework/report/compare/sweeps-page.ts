@@ -1,4 +1,4 @@
-import type { RunResult } from '../../harness/judge/result.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import {
   type EndedSweep,
   worstVerdict,
@@ -14,7 +14,7 @@ import { html, htmlDocument, type Markup } from '../page/document.ts';
 import { verdictMark } from '../page/verdict-mark.ts';
 import { histogram } from '../page/histogram.ts';
 import { failureTitle } from '../failed-check.ts';
-import { sum } from '../../harness/sum.ts';
+import { sum } from '../../common/sum.ts';
 import { measuredSweepText } from '../text/measurements.ts';
 import { comparisonsOf, partialSeedsText } from './comparison.ts';
 import { comparisonSection } from './page.ts';

@@ -1,7 +1,7 @@
 import type { Trace } from '../../../sim/index.ts';
-import type { HistoryLine } from '../../harness/define/history.ts';
-import type { Plan } from '../../harness/define/plan.ts';
-import { identityOf, type RunResult } from '../../harness/judge/result.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { identityOf, type RunResult } from '../../definitions/judge/result.ts';
 import { Alignment, type Counts, type Difference } from './alignment.ts';
 import { compareOperations, type Operations } from './operations.ts';
 import { planChanges, type PlanChange } from './plan-changes.ts';

@@ -1,5 +1,5 @@
 import type { TraceRecord } from '../../../sim/index.ts';
-import { fieldsText } from '../../harness/value-text.ts';
+import { fieldsText } from '../../common/value-text.ts';
 import { toJson } from '../json.ts';
 import { ellipsized } from '../fold.ts';
 import type { EventWithNotes } from '../trace/event-groups.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { HistoryLine } from '../../harness/define/history.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
 import { compareOperations } from './operations.ts';
 
 function line(client: string, input: string, output: string, atUs: number): HistoryLine {

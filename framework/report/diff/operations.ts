@@ -1,5 +1,5 @@
-import { groupBy } from '../../harness/group-by.ts';
-import type { HistoryLine } from '../../harness/define/history.ts';
+import { groupBy } from '../../common/group-by.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
 import { toJson } from '../json.ts';
 
 /** A client operation that differs between two runs. */

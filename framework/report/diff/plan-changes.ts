@@ -1,6 +1,6 @@
 import { describeFault, type MessageOverride, profileByName } from '../../../sim/index.ts';
-import type { ClientPlan, Plan } from '../../harness/define/plan.ts';
-import { fieldsText } from '../../harness/value-text.ts';
+import type { ClientPlan, Plan } from '../../definitions/define/plan.ts';
+import { fieldsText } from '../../common/value-text.ts';
 import { toJson } from '../json.ts';
 
 /** One difference between two plans. `a` or `b` is undefined if that plan lacks the item. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { RunResult } from '../../harness/judge/result.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import { ranges, sweepChanges, sweepChangesText } from './sweep-changes.ts';
 
 const result = (seed: string, change: Partial<RunResult> = {}): RunResult =>

@@ -1,5 +1,5 @@
-import { isSameFailure } from '../../harness/judge/failure-key.ts';
-import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
+import { isSameFailure } from '../../definitions/judge/failure-key.ts';
+import { identityOf, isAsExpected, type RunResult } from '../../definitions/judge/result.ts';
 import { wrap } from '../text/run.ts';
 import { failureTitle } from '../failed-check.ts';
 import { counted } from '../text/words.ts';

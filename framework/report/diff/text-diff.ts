@@ -1,12 +1,12 @@
 import pc from 'picocolors';
-import { groupBy } from '../../harness/group-by.ts';
-import { fieldsText } from '../../harness/value-text.ts';
+import { groupBy } from '../../common/group-by.ts';
+import { fieldsText } from '../../common/value-text.ts';
 import { failureLine } from '../failed-check.ts';
 import { Messages } from '../../explain/trace/messages.ts';
 import { fold } from '../fold.ts';
 import { LineForm } from '../text/lines.ts';
 import { verdictText } from '../text/run.ts';
-import type { HistoryLine } from '../../harness/define/history.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
 import type { Counts, Difference } from './alignment.ts';
 import type { ComparedRun, Comparison } from './compare-runs.ts';
 import {

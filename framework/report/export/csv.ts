@@ -1,5 +1,5 @@
 /** Writes CSV files in which a user's text stays text when a spreadsheet opens them. */
-import { shortenMiddle } from '../../harness/shorten.ts';
+import { shortenMiddle } from '../../common/shorten.ts';
 
 /** Excel's limit is 32,767 characters. */
 const MAX_CELL_LENGTH = 32_000;

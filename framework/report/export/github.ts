@@ -1,5 +1,5 @@
-import { groupBy } from '../../harness/group-by.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
+import { groupBy } from '../../common/group-by.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import { failureTitle } from '../failed-check.ts';
 import { seconds, spelled } from '../text/run.ts';
 import { otherTestsTexts } from '../text/other-tests.ts';

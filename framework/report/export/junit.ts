@@ -1,11 +1,11 @@
-import { isAsExpected, type RunResult } from '../../harness/judge/result.ts';
+import { isAsExpected, type RunResult } from '../../definitions/judge/result.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
 import { counted } from '../text/words.ts';
 import { attributes, escaped } from './xml.ts';
-import { sum } from '../../harness/sum.ts';
+import { sum } from '../../common/sum.ts';
 import { plainFailure, runFailure, type TestCase } from './test-case.ts';
-import { groupBy } from '../../harness/group-by.ts';
-import { failureOf } from '../../harness/judge/run-failure.ts';
+import { groupBy } from '../../common/group-by.ts';
+import { failureOf } from '../../definitions/judge/run-failure.ts';
 import type { OtherRun } from '../../harness/sweep/other-tests.ts';
 
 /** Converts one seed of a sweep to a test case. */

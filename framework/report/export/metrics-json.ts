@@ -5,7 +5,7 @@ import {
   type MeasureRow,
   type MetricsData,
 } from '../../../sim/index.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 
 /** A histogram together with its percentiles, so that readers need not compute them. */
 export interface MeasureFigures extends Omit<MeasureRow, 'histogram'>, HistogramData {

@@ -1,7 +1,7 @@
 /** The numeric columns that follow the fixed ones in the CSV file of a sweep. */
 import { timesOf } from '../../harness/experiment/amounts.ts';
-import type { SweepHeader } from '../../harness/files/sweep-file.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
+import type { SweepHeader } from '../../definitions/files/sweep-file.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import { numbersOf } from '../../harness/sweep/numbers.ts';
 import { variedNumber } from './varied-number.ts';
 

@@ -1,9 +1,9 @@
 import { topicOf, type Trace, type TraceRecord } from '../../../sim/index.ts';
-import { operationName } from '../../harness/define/latency.ts';
-import type { HistoryLine } from '../../harness/define/history.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
-import { byName } from '../../harness/lists.ts';
-import { fieldsText } from '../../harness/value-text.ts';
+import { operationName } from '../../definitions/define/latency.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
+import { byName } from '../../common/lists.ts';
+import { fieldsText } from '../../common/value-text.ts';
 import { faultSpans } from '../../explain/trace/fault-spans.ts';
 import { toJson } from '../json.ts';
 import { wordsOf } from '../../explain/trace/words.ts';

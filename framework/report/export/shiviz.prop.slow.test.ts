@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isEvent, Trace, type TraceRecord } from '../../../sim/index.ts';
 import { packs } from '../../../scenarios/catalogue.ts';
-import { Registry } from '../../harness/pack/registry.ts';
+import { Registry } from '../../pack/registry.ts';
 import { runScenario } from '../../../tools/testing/run-scenario.ts';
 import { messageOf } from '../../explain/trace/messages.ts';
 import { hostName, shivizText } from './shiviz.ts';

@@ -1,5 +1,5 @@
 import { isEvent, type Trace, type TraceRecord } from '../../../sim/index.ts';
-import { byName } from '../../harness/lists.ts';
+import { byName } from '../../common/lists.ts';
 import { messageOf } from '../../explain/trace/messages.ts';
 import { milliseconds } from '../text/gutter.ts';
 import { clean, cut } from '../fold.ts';

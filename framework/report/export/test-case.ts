@@ -1,6 +1,6 @@
 /** The results of `test`, `grade`, `suite` and `sweep`, in the form that all reporters share. */
-import type { RunFailure } from '../../harness/judge/run-failure.ts';
-import type { Verdict } from '../../harness/judge/verdict.ts';
+import type { RunFailure } from '../../definitions/judge/run-failure.ts';
+import type { Verdict } from '../../definitions/define/verdict.ts';
 import { checkLabel } from '../failed-check.ts';
 
 /** One test, or one seed of a sweep. It has passed unless `failure` or `skipped` is set. */

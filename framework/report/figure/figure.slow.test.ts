@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Figure } from '../../harness/pack/figure.ts';
+import type { Figure } from '../../pack/figure.ts';
 import { isExpected, measuredCurves, runsOf } from './measured.ts';
 import { figurePage } from './page.ts';
 import { figureSvg } from './svg.ts';

@@ -3,8 +3,8 @@ import {
   type Figure,
   type FigureCurve,
   type FigurePoint,
-} from '../../harness/pack/figure.ts';
-import type { JsonObject } from '../../harness/define/plan.ts';
+} from '../../pack/figure.ts';
+import type { JsonObject } from '../../definitions/define/plan.ts';
 
 /** A group of a figure's runs that share the same parameters. */
 export interface FigureRuns {

@@ -1,4 +1,4 @@
-import { describeKind, referenceLabel, type Figure } from '../../harness/pack/figure.ts';
+import { describeKind, referenceLabel, type Figure } from '../../pack/figure.ts';
 import { html, htmlDocument, Markup } from '../page/document.ts';
 import {
   admitsFlatLine,

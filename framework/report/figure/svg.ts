@@ -1,4 +1,4 @@
-import { referenceLabel, type Figure } from '../../harness/pack/figure.ts';
+import { referenceLabel, type Figure } from '../../pack/figure.ts';
 import { isChecked, type MeasuredCurve } from './measured.ts';
 import { scaleOf, type Scale } from './scale.ts';
 import { dot, drawCurve, drawDenseCurve, ring, type Place, type Plotted } from './series.ts';

@@ -1,5 +1,5 @@
 import pc from 'picocolors';
-import { describeKind, type Figure, referenceLabel } from '../../harness/pack/figure.ts';
+import { describeKind, type Figure, referenceLabel } from '../../pack/figure.ts';
 import { alignColumns } from '../text/table.ts';
 import {
   admitsFlatLine,

@@ -1,11 +1,11 @@
 /** Handles a page's requests, in the page's web worker or in the local process. */
-import { bugsOf, type Pack } from '../../harness/pack/pack.ts';
-import type { Registry } from '../../harness/pack/registry.ts';
-import { executeSpec, isSwitch, type Engine } from '../../harness/live/execute-spec.ts';
-import type { Lesson } from '../../harness/pack/lesson.ts';
-import { parseRunSpec } from '../../harness/live/parse-run-spec.ts';
-import { playgroundSpec } from '../../harness/live/playground-spec.ts';
-import { RunSpecError } from '../../harness/pack/run-spec.ts';
+import { bugsOf, type Pack } from '../../pack/pack.ts';
+import type { Registry } from '../../pack/registry.ts';
+import { executeSpec, isSwitch, type Engine } from '../../loader/live/execute-spec.ts';
+import type { Lesson } from '../../pack/lesson.ts';
+import { parseRunSpec } from '../../loader/live/parse-run-spec.ts';
+import { playgroundSpec } from '../../loader/live/playground-spec.ts';
+import { RunSpecError } from '../../pack/run-spec.ts';
 import { finalState } from '../cluster/cluster-data.ts';
 import { sliderBar } from '../cluster/slider-bar.ts';
 import { failureTitle } from '../failed-check.ts';

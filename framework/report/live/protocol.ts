@@ -1,9 +1,9 @@
 /** The messages between a page and the worker that runs its simulations. */
 import type { FaultAction } from '../../../sim/index.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
-import type { Lesson } from '../../harness/pack/lesson.ts';
-import type { RunSpec } from '../../harness/pack/run-spec.ts';
-import type { Story } from '../../harness/pack/story.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
+import type { Lesson } from '../../pack/lesson.ts';
+import type { RunSpec } from '../../pack/run-spec.ts';
+import type { Story } from '../../pack/story.ts';
 import type { SliderBar } from '../cluster/slider-bar.ts';
 
 /**

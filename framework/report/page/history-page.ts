@@ -1,5 +1,5 @@
 import type { Annotation, DescribedPart, LinearizationInfo } from '../../../porcupine-ts/index.ts';
-import { VERSION } from '../../harness/define/version.ts';
+import { VERSION } from '../../common/version.ts';
 import { toJson } from '../json.ts';
 import {
   PART_VERDICTS,
@@ -11,7 +11,7 @@ import {
 import { packNumbers, packTexts } from './packed.ts';
 import { areWhole, packStamps } from './packed-stamps.ts';
 import { writePage } from './page-file.ts';
-import { sum } from '../../harness/sum.ts';
+import { sum } from '../../common/sum.ts';
 
 /** A checked history file with its verdict, as input for {@link historyPage}. */
 export interface CheckedFile extends Pick<

@@ -1,5 +1,5 @@
 import type { Annotation, Dependency, LevelResult } from '../../../porcupine-ts/index.ts';
-import type { Verdict } from '../../harness/judge/verdict.ts';
+import type { Verdict } from '../../definitions/define/verdict.ts';
 
 /**
  * The metadata of a history page. Operations are numbered in the order of their calls, regardless

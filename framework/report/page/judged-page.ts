@@ -9,7 +9,11 @@ import {
   type Operation,
 } from '../../../porcupine-ts/index.ts';
 import { withoutGuesses } from '../../../porcupine-ts/reading/weak-guess.ts';
-import { type HistoryOutcome, isTransactional, lineOf } from '../../harness/judge/check-history.ts';
+import {
+  type HistoryOutcome,
+  isTransactional,
+  lineOf,
+} from '../../definitions/judge/check-history.ts';
 import {
   describeAmbiguity,
   describeReading,
@@ -19,7 +23,7 @@ import {
   describeWarning,
   doubtsIn,
   uncheckedWarnings,
-} from '../../harness/judge/history-messages.ts';
+} from '../../definitions/judge/history-messages.ts';
 import type { HistoryLevelsAbout } from './history-parts.ts';
 import { historyPage, type OperationNote } from './history-page.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Trace, type TraceRecord } from '../../../sim/index.ts';
-import type { MessageWords, Sent, View } from '../../harness/pack/view.ts';
-import type { Revealed } from '../../harness/define/revealed.ts';
+import type { MessageWords, Sent, View } from '../../pack/view.ts';
+import type { Revealed } from '../../definitions/define/revealed.ts';
 import { labelMessages } from './message-labels.ts';
 
 const views = (words: Record<string, MessageWords>): View[] => [

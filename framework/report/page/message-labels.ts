@@ -1,6 +1,6 @@
 import { Trace, type TraceColumns } from '../../../sim/index.ts';
-import type { MessageWords, MessageLabel, Sent, View } from '../../harness/pack/view.ts';
-import type { Revealed } from '../../harness/define/revealed.ts';
+import type { MessageWords, MessageLabel, Sent, View } from '../../pack/view.ts';
+import type { Revealed } from '../../definitions/define/revealed.ts';
 import { requestOf } from '../../explain/trace/messages.ts';
 import { Shown } from '../trace/shown.ts';
 

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import type { RunSpec } from '../../harness/pack/run-spec.ts';
-import type { Repeatable } from '../../harness/live/spec-of-plan.ts';
-import { updateBuild } from '../../harness/files/node-clone.ts';
-import { packageFile } from '../../harness/files/node-package-file.ts';
+import type { RunSpec } from '../../pack/run-spec.ts';
+import type { Repeatable } from '../../loader/live/spec-of-plan.ts';
+import { updateBuild } from '../../common/node-clone.ts';
+import { packageFile } from '../../common/node-package-file.ts';
 import { escaped } from '../export/xml.ts';
 import {
   CONFIG_ID,

@@ -1,6 +1,6 @@
 /** Converts the timeline and the explanation of a failure to the form that a page stores. */
 import { explain } from '../../explain/code/explain.ts';
-import type { CallStack, Excerpt, Explanation } from '../../harness/record/explanation.ts';
+import type { CallStack, Excerpt, Explanation } from '../../definitions/recording/explanation.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 import { describeThrown, Trace } from '../../../sim/index.ts';
 import {

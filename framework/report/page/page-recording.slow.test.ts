@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Recording } from '../../harness/record/recording.ts';
+import type { Recording } from '../../definitions/recording/recording.ts';
 import { pageRecording } from './page-recording.ts';
 
 const recording: Recording = {

@@ -3,7 +3,11 @@ import { excerptWindow } from '../../explain/code/explain.ts';
 import type { Job, JobReport } from '../../harness/job/job.ts';
 import { stallEventOf } from './page-explanation.ts';
 import { pageState } from './page-state.ts';
-import type { RecordedEvent, Recording, SourceFile } from '../../harness/record/recording.ts';
+import type {
+  RecordedEvent,
+  Recording,
+  SourceFile,
+} from '../../definitions/recording/recording.ts';
 
 /** Limits on a page's recording, in characters. */
 export interface RecordingLimits {

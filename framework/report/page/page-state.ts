@@ -1,6 +1,6 @@
 /** Limits the recorded state of the nodes to a size that a page can hold. */
 import { ObjectHistory } from '../../explain/state/object-history.ts';
-import type { StateChange, StateLog, StateObject } from '../../harness/record/state-log.ts';
+import type { StateChange, StateLog, StateObject } from '../../definitions/recording/state-log.ts';
 
 /** The approximate length of a change's JSON without its members, and of one member's. */
 const [CHANGE_SIZE, MEMBER_SIZE] = [110, 16];

@@ -1,7 +1,7 @@
 /** The list of the systems that a page can run, with the location of their code. */
-import type { Pack } from '../../harness/pack/pack.ts';
-import type { RunSpec } from '../../harness/pack/run-spec.ts';
-import type { Repeatable } from '../../harness/live/spec-of-plan.ts';
+import type { Pack } from '../../pack/pack.ts';
+import type { RunSpec } from '../../pack/run-spec.ts';
+import type { Repeatable } from '../../loader/live/spec-of-plan.ts';
 
 /** The facts about a system that a page needs before it has loaded the system's code. */
 export interface SystemEntry {

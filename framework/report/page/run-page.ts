@@ -1,10 +1,10 @@
 import type { TraceColumns } from '../../../sim/index.ts';
 import type { NumberColumns } from '../../../sim/trace/columns.ts';
-import { planText } from '../../harness/define/stored-values.ts';
-import { VERSION } from '../../harness/define/version.ts';
-import type { MessageLabel, View } from '../../harness/pack/view.ts';
-import { TEST_STEPS } from '../../harness/define/revealed.ts';
-import { NO_RECORDING } from '../../harness/record/recording.ts';
+import { planText } from '../../definitions/define/stored-values.ts';
+import { VERSION } from '../../common/version.ts';
+import type { MessageLabel, View } from '../../pack/view.ts';
+import { TEST_STEPS } from '../../definitions/define/revealed.ts';
+import { NO_RECORDING } from '../../definitions/recording/recording.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 import { clusterData } from '../cluster/cluster-data.ts';
 import { toJson } from '../json.ts';

@@ -1,15 +1,15 @@
-import type { CheckedHistory } from '../../harness/judge/check.ts';
-import type { HistoryLine } from '../../harness/define/history.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
-import type { Span } from '../../harness/define/span.ts';
-import type { DrawnView } from '../../harness/pack/view.ts';
-import type { Revealed } from '../../harness/define/revealed.ts';
-import type { Recording } from '../../harness/record/recording.ts';
+import type { CheckedHistory } from '../../definitions/define/check.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
+import type { Span } from '../../definitions/define/span.ts';
+import type { DrawnView } from '../../pack/view.ts';
+import type { Revealed } from '../../definitions/define/revealed.ts';
+import type { Recording } from '../../definitions/recording/recording.ts';
 import type { ClusterData } from '../cluster/cluster-data.ts';
 import type { PageExplanation } from './page-explanation.ts';
 import type { PageWork } from './page-work.ts';
-import type { Measurements } from '../../harness/measure/measurements.ts';
-import type { IntervalUs } from '../../harness/measure/outages.ts';
+import type { Measurements } from '../../definitions/measure/measurements.ts';
+import type { IntervalUs } from '../../definitions/measure/outages.ts';
 
 /** The metadata of a run's page. */
 export interface RunAbout {

@@ -1,4 +1,4 @@
-import { VERSION } from '../../harness/define/version.ts';
+import { VERSION } from '../../common/version.ts';
 import { caseCounts, caseStatus, type TestCase } from '../export/test-case.ts';
 import { html, htmlDocument, type Markup } from './document.ts';
 

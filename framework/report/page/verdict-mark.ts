@@ -1,4 +1,4 @@
-import type { Verdict } from '../../harness/judge/verdict.ts';
+import type { Verdict } from '../../definitions/define/verdict.ts';
 import { spelled } from '../text/run.ts';
 import { html, type Markup } from './document.ts';
 

@@ -2,9 +2,9 @@ import { topicOf, topics, type TraceRecord } from '../../../sim/index.ts';
 import { answerField } from '../../explain/questions/field-answer.ts';
 import { wholePast } from '../../explain/questions/whole-past.ts';
 import { parsePath } from '../../explain/state/field-path.ts';
-import { groupBy } from '../../harness/group-by.ts';
-import type { Recording } from '../../harness/record/recording.ts';
-import type { StateRequest } from '../../harness/record/state-log.ts';
+import { groupBy } from '../../common/group-by.ts';
+import type { Recording } from '../../definitions/recording/recording.ts';
+import type { StateRequest } from '../../definitions/recording/state-log.ts';
 import { changeText, SOURCE_NOTES } from '../text/field-lines.ts';
 import type { RunEvents } from './run-events.ts';
 

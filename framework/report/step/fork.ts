@@ -1,6 +1,6 @@
-import { groupBy } from '../../harness/group-by.ts';
+import { groupBy } from '../../common/group-by.ts';
 import type { MessageOverride, OverrideFate, TraceRecord } from '../../../sim/index.ts';
-import type { Plan } from '../../harness/define/plan.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
 import { messageOf } from '../../explain/trace/messages.ts';
 import { StepError } from './breakpoint.ts';
 

@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import type { Trace } from '../../../sim/index.ts';
-import { fieldsText, valueText } from '../../harness/value-text.ts';
+import { fieldsText, valueText } from '../../common/value-text.ts';
 import { callText, statusText, operationText } from '../text/state.ts';
 import { heldFieldText, type HeldState } from '../trace/held-state.ts';
 import { statesAfter, type NodeState } from '../trace/state-at.ts';

@@ -1,5 +1,5 @@
 import type { Trace, TraceRecord } from '../../../sim/index.ts';
-import { partitionPoint, lowerBound } from '../../harness/lists.ts';
+import { partitionPoint, lowerBound } from '../../common/lists.ts';
 
 /** Indexes a recorded run by the events at which the stepper can stop. */
 export class RunEvents {

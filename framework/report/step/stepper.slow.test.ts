@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import type { Plan } from '../../harness/define/plan.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
 import { kvChaos } from '../../../scenarios/lab2-kv/kv-chaos.ts';
 import { makePlan } from '../../harness/run/make-plan.ts';
 import { steppedRun } from '../testing/stepped-run.ts';

@@ -1,7 +1,7 @@
 import type { MessageOverride, Trace, TraceRecord } from '../../../sim/index.ts';
-import type { Plan } from '../../harness/define/plan.ts';
-import type { Recording } from '../../harness/record/recording.ts';
-import type { StateRequest } from '../../harness/record/state-log.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import type { Recording } from '../../definitions/recording/recording.ts';
+import type { StateRequest } from '../../definitions/recording/state-log.ts';
 import { HeldState } from '../trace/held-state.ts';
 import { compareRuns, type ComparedRun } from '../diff/compare-runs.ts';
 import { comparisonLines } from '../diff/text-diff.ts';

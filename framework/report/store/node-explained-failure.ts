@@ -7,11 +7,11 @@ import {
   mayHaveExcerpt,
   tryToExplain,
 } from '../../explain/code/explain.ts';
-import type { Explanation } from '../../harness/record/explanation.ts';
+import type { Explanation } from '../../definitions/recording/explanation.ts';
 import { MAX_CUT_SHARE, recordRun, type Repeatable } from '../../harness/job/record-run.ts';
-import type { RecordRequest } from '../../harness/record/recording.ts';
+import type { RecordRequest } from '../../definitions/recording/recording.ts';
 import { showsCode } from '../../harness/job/shown-code.ts';
-import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
+import { identityOf, isAsExpected, type RunResult } from '../../definitions/judge/result.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 import { needsShrinking, removableFaults, type Runs } from '../../harness/shrink/shrink-run.ts';
 import { quoted } from '../shell-word.ts';

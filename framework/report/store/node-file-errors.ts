@@ -1,4 +1,4 @@
-import { FileError } from '../../harness/files/file-error.ts';
+import { FileError } from '../../common/file-error.ts';
 import { visible } from '../fold.ts';
 
 /**

@@ -1,7 +1,7 @@
 // A clone's `npm test` compiles this file each time, so it imports as little as possible.
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { FileError } from '../../harness/files/file-error.ts';
+import { FileError } from '../../common/file-error.ts';
 
 /**
  * Returns the JSON files in a folder and its subfolders, in order. A file is returned by itself.

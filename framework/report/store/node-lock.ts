@@ -1,6 +1,6 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { FileError } from '../../harness/files/file-error.ts';
+import { FileError } from '../../common/file-error.ts';
 import { orFileError } from './node-file-errors.ts';
 
 /**

@@ -12,20 +12,20 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { threadId } from 'node:worker_threads';
-import { copyPath } from '../../harness/files/node-copy.ts';
-import { writeFile } from '../../harness/files/node-write-file.ts';
+import { copyPath } from '../../common/node-copy.ts';
+import { writeFile } from '../../common/node-write-file.ts';
 import { orFileError, trySaving } from './node-file-errors.ts';
-import { makeFolder } from '../../harness/files/node-make-folder.ts';
+import { makeFolder } from '../../common/node-make-folder.ts';
 import { runOrigin } from './node-run-origin.ts';
 import { Trace } from '../../../sim/index.ts';
-import { TRACE_FORMAT, type TraceHeader } from '../../harness/files/trace-file.ts';
+import { TRACE_FORMAT, type TraceHeader } from '../../definitions/files/trace-file.ts';
 import { toJson } from '../json.ts';
 import { metricsFile } from '../export/metrics-json.ts';
 import { quoted } from '../shell-word.ts';
 import type { JobReport } from '../../harness/job/job.ts';
-import type { Plan } from '../../harness/define/plan.ts';
-import { planText, withTags } from '../../harness/define/stored-values.ts';
-import { withFaultsPath } from '../../harness/regression/node-code-paths.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { planText, withTags } from '../../definitions/define/stored-values.ts';
+import { withFaultsPath } from '../../loader/load/node-code-paths.ts';
 
 /** The folder for results, relative to the working directory. */
 export const OUTPUT = '.faultlab';

@@ -1,16 +1,12 @@
 import { join, resolve } from 'node:path';
-import type { Plan } from '../../harness/define/plan.ts';
-import { parseRegression, type Regression } from '../../harness/files/regression-file.ts';
-import { packageFile } from '../../harness/files/node-package-file.ts';
-import { readText } from '../../harness/files/node-read-text.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
-import {
-  portableCode,
-  portablePath,
-  withFaultsPath,
-} from '../../harness/regression/node-code-paths.ts';
-import { withTags, withUnstored } from '../../harness/define/stored-values.ts';
-import { writeFile } from '../../harness/files/node-write-file.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { parseRegression, type Regression } from '../../definitions/files/regression-file.ts';
+import { packageFile } from '../../common/node-package-file.ts';
+import { readText } from '../../common/node-read-text.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
+import { portableCode, portablePath, withFaultsPath } from '../../loader/load/node-code-paths.ts';
+import { withTags, withUnstored } from '../../definitions/define/stored-values.ts';
+import { writeFile } from '../../common/node-write-file.ts';
 
 /** The folder in which a clone saves the plans of known bugs, which must continue to fail. */
 const OWN = join('scenarios', 'regressions');

@@ -1,5 +1,5 @@
-import { namesFiles, type Plan } from '../../harness/define/plan.ts';
-import { runningBuild } from '../../harness/files/node-clone.ts';
+import { namesFiles, type Plan } from '../../definitions/define/plan.ts';
+import { runningBuild } from '../../common/node-clone.ts';
 
 /** The fields of a saved `result.json` that tell a replay whether its code has moved or changed. */
 export interface RunOrigin {

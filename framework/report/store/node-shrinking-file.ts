@@ -4,13 +4,13 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Plan } from '../../harness/define/plan.ts';
-import { withoutTags, withTags } from '../../harness/define/stored-values.ts';
-import { VERSION } from '../../harness/define/version.ts';
-import { runningBuild } from '../../harness/files/node-clone.ts';
-import { identityOf, type RunResult } from '../../harness/judge/result.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { withoutTags, withTags } from '../../definitions/define/stored-values.ts';
+import { VERSION } from '../../common/version.ts';
+import { runningBuild } from '../../common/node-clone.ts';
+import { identityOf, type RunResult } from '../../definitions/judge/result.ts';
 import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
-import { writeFile } from '../../harness/files/node-write-file.ts';
+import { writeFile } from '../../common/node-write-file.ts';
 import { trySaving } from './node-file-errors.ts';
 import { OUTPUT, planHash } from './node-output-folder.ts';
 

@@ -1,12 +1,12 @@
 /** Shrinks a failed run for its report, and saves the smaller plan. */
-import { failureKey } from '../../harness/judge/failure-key.ts';
-import type { Plan } from '../../harness/define/plan.ts';
-import { identityOf, type RunResult } from '../../harness/judge/result.ts';
+import { failureKey } from '../../definitions/judge/failure-key.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import { identityOf, type RunResult } from '../../definitions/judge/result.ts';
 import type { Repeatable } from '../../harness/job/record-run.ts';
 import type { Job, JobReport } from '../../harness/job/job.ts';
 import type { ShrinkProgress, Shrunk } from '../../harness/shrink/shrink-plan.ts';
 import { shrinkForReport, type Runs } from '../../harness/shrink/shrink-run.ts';
-import { limitOf } from '../../harness/workers/node-limits.ts';
+import { limitOf } from '../../loader/workers/node-limits.ts';
 import { describeThrown } from '../../../sim/index.ts';
 import { writeShrunkPlan } from './node-output-folder.ts';
 import { ShrinkingFile } from './node-shrinking-file.ts';

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { RunResult } from '../../harness/judge/result.ts';
-import type { SweepHeader } from '../../harness/files/sweep-file.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
+import type { SweepHeader } from '../../definitions/files/sweep-file.ts';
 import { StoredSweep, SweepWriter } from './node-sweep-file.ts';
 import { summarise } from '../../harness/sweep/tally.ts';
 

@@ -1,22 +1,22 @@
 import { closeSync, openSync, readSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { FileError } from '../../harness/files/file-error.ts';
+import { FileError } from '../../common/file-error.ts';
 import {
   parseSeedRange,
   seedsIn,
   type SeedRange,
   type SeedShare,
-} from '../../harness/define/seed-range.ts';
-import { parseSweepHeader } from '../../harness/files/sweep-file.ts';
-import { sweepLine, sweepLineParser } from '../../harness/files/sweep-line.ts';
-import type { SweepHeader } from '../../harness/files/sweep-file.ts';
+} from '../../definitions/define/seed-range.ts';
+import { parseSweepHeader } from '../../definitions/files/sweep-file.ts';
+import { sweepLine, sweepLineParser } from '../../definitions/files/sweep-line.ts';
+import type { SweepHeader } from '../../definitions/files/sweep-file.ts';
 import type { SweptSeed } from '../../harness/sweep/other-tests.ts';
 import { Lock } from './node-lock.ts';
 import { orFileError, trySaving } from './node-file-errors.ts';
 import { OUTPUT, prepareFolder } from './node-output-folder.ts';
 import { storedReproLines } from '../repro.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
-import { checkReads } from '../../harness/files/node-outputs.ts';
+import { checkReads } from '../../common/node-outputs.ts';
 
 /** Number of bytes to read or write at a time. */
 const PIECE = 1 << 20;

@@ -15,9 +15,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { quietPlan, Trace } from '../../../sim/index.ts';
-import type { HistoryLine } from '../../harness/define/history.ts';
-import type { Plan } from '../../harness/define/plan.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 import { prepareFolder, runFolder, writeRun } from './node-output-folder.ts';
 

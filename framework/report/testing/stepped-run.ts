@@ -1,7 +1,7 @@
 import { Trace } from '../../../sim/index.ts';
-import type { Implementation } from '../../harness/define/implementation.ts';
-import type { Plan } from '../../harness/define/plan.ts';
-import type { Scenario } from '../../harness/define/scenario.ts';
+import type { Implementation } from '../../definitions/define/implementation.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
 import type { SteppedRun } from '../step/stepper.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { runPlan } from '../../harness/run/run-plan.ts';

@@ -6,15 +6,15 @@ import { DependencyGraph } from '../../explain/code/graph.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 import { wholePast } from '../../explain/questions/whole-past.ts';
 import { Exchanges } from '../../explain/timeline/exchanges.ts';
-import { partsOfSubject } from '../../harness/judge/subject.ts';
+import { partsOfSubject } from '../../definitions/judge/subject.ts';
 import { isNodeStart } from '../../explain/trace/run-index.ts';
-import { layerCallOf } from '../../harness/record/layer-call.ts';
-import { OMITTED_ELEMENT } from '../../harness/value-text.ts';
+import { layerCallOf } from '../../definitions/recording/layer-call.ts';
+import { OMITTED_ELEMENT } from '../../common/value-text.ts';
 import {
   NO_RECORDING,
   type RecordedEvent,
   type Recording,
-} from '../../harness/record/recording.ts';
+} from '../../definitions/recording/recording.ts';
 import { isEvent, type Trace, type TraceRecord } from '../../../sim/index.ts';
 import { toJson } from '../json.ts';
 import {

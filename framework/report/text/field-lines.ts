@@ -6,8 +6,8 @@ import type { ChangeTexts, FieldChange } from '../../explain/state/field-changes
 import { Exchanges } from '../../explain/timeline/exchanges.ts';
 import { fitting, timeText, type Past } from '../../explain/timeline/fact.ts';
 import { sentenceOf } from '../../explain/timeline/lines.ts';
-import { groupBy } from '../../harness/group-by.ts';
-import type { Recording } from '../../harness/record/recording.ts';
+import { groupBy } from '../../common/group-by.ts';
+import type { Recording } from '../../definitions/recording/recording.ts';
 import { clean, padded } from '../fold.ts';
 import { sourceRows } from './explanation.ts';
 import { counted } from './run.ts';

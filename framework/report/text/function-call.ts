@@ -7,8 +7,8 @@ import {
   isNormalReturn,
   type RecordedCall,
   type Recording,
-} from '../../harness/record/recording.ts';
-import { capturedText } from '../../harness/value-text.ts';
+} from '../../definitions/recording/recording.ts';
+import { capturedText } from '../../common/value-text.ts';
 import { valuesText } from '../trace/code-words.ts';
 import { CODE_INDENT, recordedLines } from './event.ts';
 import { fold } from '../fold.ts';

@@ -4,7 +4,7 @@ import {
   type MetricsData,
   type SeriesData,
 } from '../../../sim/index.ts';
-import { byName } from '../../harness/lists.ts';
+import { byName } from '../../common/lists.ts';
 
 /** The dimension by which a metrics table is grouped. */
 export type Side = 'node' | 'type';

@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { Histogram, RunMetrics, type MetricsData } from '../../../sim/index.ts';
 import { packs } from '../../../scenarios/catalogue.ts';
-import { Registry } from '../../harness/pack/registry.ts';
+import { Registry } from '../../pack/registry.ts';
 import { makePlan } from '../../harness/run/make-plan.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { runPlan, type Run } from '../../harness/run/run-plan.ts';

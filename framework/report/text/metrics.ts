@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import type { Histogram, MetricsData } from '../../../sim/index.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import { MetricsTables, thinned } from './metrics-tables.ts';
 import { clean, cut, padded, widthOf } from '../fold.ts';
 import { seconds, shortMs } from './run.ts';
@@ -9,9 +9,9 @@ import {
   type Measurements,
   type PercentileName,
   type Percentiles,
-} from '../../harness/measure/measurements.ts';
+} from '../../definitions/measure/measurements.ts';
 import type { Overview } from '../../harness/run/overview.ts';
-import { byName } from '../../harness/lists.ts';
+import { byName } from '../../common/lists.ts';
 import { rounded } from './measurements.ts';
 
 /** A table whose first column holds names and whose other columns hold numbers. */

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import { Trace, type TraceRecord } from '../../../sim/index.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import { outcomeText } from './outcome.ts';
 
 const FAILURE: RunResult = {

@@ -1,6 +1,6 @@
 /** Formats what a program has printed, in one column per node. */
-import type { RunResult } from '../../harness/judge/result.ts';
-import { readableLine } from '../../harness/record/printed-line.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
+import { readableLine } from '../../definitions/recording/printed-line.ts';
 import type { Trace, TraceRecord } from '../../../sim/index.ts';
 import { FAULT_KINDS, isExit, isWithoutEffect } from '../../explain/timeline/faults.ts';
 import { faultSpans } from '../../explain/trace/fault-spans.ts';

@@ -1,6 +1,6 @@
 /** Words the result of a search for faults, for the commands and for `testProperty`. */
-import type { AutoFaultKind, UntriedFaults } from '../../harness/define/auto-faults.ts';
-import type { SearchExtent } from '../../harness/define/search-extent.ts';
+import type { AutoFaultKind, UntriedFaults } from '../../definitions/define/auto-faults.ts';
+import type { SearchExtent } from '../../definitions/define/search-extent.ts';
 
 /** A search with fewer runs than this has tried each strategy only a few times. */
 export const FEW_RUNS = 200;

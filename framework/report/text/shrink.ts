@@ -7,10 +7,10 @@ import {
   Trace,
 } from '../../../sim/index.ts';
 import { crashPlaceText } from '../../explain/trace/crash-place.ts';
-import { isComposite } from '../../harness/decoded.ts';
-import { entryName } from '../../harness/define/premises.ts';
-import { fieldsText } from '../../harness/value-text.ts';
-import type { Plan } from '../../harness/define/plan.ts';
+import { isComposite } from '../../common/decoded.ts';
+import { entryName } from '../../definitions/define/premises.ts';
+import { fieldsText } from '../../common/value-text.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 import { isSmaller, type PlanSize } from '../../harness/shrink/plan-size.ts';
 import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';

@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import type { Trace, TraceRecord } from '../../../sim/index.ts';
-import { fieldsText } from '../../harness/value-text.ts';
+import { fieldsText } from '../../common/value-text.ts';
 import { faultSpans } from '../../explain/trace/fault-spans.ts';
 import { milliseconds } from './gutter.ts';
 import { heldFieldText, type HeldGroup } from '../trace/held-state.ts';

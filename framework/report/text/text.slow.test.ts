@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { ANSWERED_LATE, type RunResult } from '../../harness/judge/result.ts';
-import { VERSION } from '../../harness/define/version.ts';
+import { ANSWERED_LATE, type RunResult } from '../../definitions/judge/result.ts';
+import { VERSION } from '../../common/version.ts';
 import { runFolder } from '../store/node-output-folder.ts';
 import { reproLine } from '../repro.ts';
 import { summarise } from '../../harness/sweep/tally.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Span } from '../../harness/define/span.ts';
+import type { Span } from '../../definitions/define/span.ts';
 import { timelineText } from './timeline.ts';
 
 const span = (row: string, mark: string, fromMs: number, toMs: number): Span => {

@@ -1,6 +1,6 @@
-import { groupBy } from '../../harness/group-by.ts';
-import type { Span } from '../../harness/define/span.ts';
-import { byName } from '../../harness/lists.ts';
+import { groupBy } from '../../common/group-by.ts';
+import type { Span } from '../../definitions/define/span.ts';
+import { byName } from '../../common/lists.ts';
 
 /** The character for time in which a row is idle. */
 const IDLE = '.';

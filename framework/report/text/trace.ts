@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import type { TraceRecord } from '../../../sim/index.ts';
-import { byName } from '../../harness/lists.ts';
+import { byName } from '../../common/lists.ts';
 import { Messages } from '../../explain/trace/messages.ts';
 import { ColumnForm } from './columns.ts';
 import { clean } from '../fold.ts';

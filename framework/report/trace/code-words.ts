@@ -1,6 +1,6 @@
 /** Describes the values that a line of code saw. */
-import type { CodeLine, NamedValue, Result } from '../../harness/record/explanation.ts';
-import { capturedText, shortenedText } from '../../harness/value-text.ts';
+import type { CodeLine, NamedValue, Result } from '../../definitions/recording/explanation.ts';
+import { capturedText, shortenedText } from '../../common/value-text.ts';
 
 /** Describes a line's values, such as `false (3, 4); 7 -> 8`. Returns '' if they say nothing. */
 export function valuesText(

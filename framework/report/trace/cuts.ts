@@ -1,4 +1,4 @@
-import { isCutMove } from '../../harness/pack/moves.ts';
+import { isCutMove } from '../../pack/moves.ts';
 import type { FaultSpan } from '../../explain/trace/fault-spans.ts';
 import type { StartedAction } from '../../explain/trace/started-action.ts';
 import { nodesOf } from '../../../sim/faults/target.ts';

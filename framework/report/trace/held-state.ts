@@ -2,8 +2,8 @@
 import { ObjectHistory } from '../../explain/state/object-history.ts';
 import { stateGroups } from '../../explain/state/state-tree.ts';
 import { timeText } from '../../explain/timeline/fact.ts';
-import { groupBy } from '../../harness/group-by.ts';
-import type { Recording } from '../../harness/record/recording.ts';
+import { groupBy } from '../../common/group-by.ts';
+import type { Recording } from '../../definitions/recording/recording.ts';
 import type { Trace } from '../../../sim/index.ts';
 
 /** A field or a variable, with its last change. */

@@ -8,8 +8,8 @@ import { Exchanges } from '../../explain/timeline/exchanges.ts';
 import { FAULT_KINDS } from '../../explain/timeline/faults.ts';
 import { messageName } from '../../explain/trace/event-words.ts';
 import { isArrival, REPLY } from '../../explain/trace/messages.ts';
-import type { Excerpt } from '../../harness/record/explanation.ts';
-import type { Recording } from '../../harness/record/recording.ts';
+import type { Excerpt } from '../../definitions/recording/explanation.ts';
+import type { Recording } from '../../definitions/recording/recording.ts';
 import type { Job } from '../../harness/job/job.ts';
 import { Trace, type TraceRecord } from '../../../sim/index.ts';
 

@@ -1,6 +1,6 @@
 import type { TraceRecord } from '../../../sim/index.ts';
-import type { LastEntry, LogChange, RowChange, View } from '../../harness/pack/view.ts';
-import type { Revealed } from '../../harness/define/revealed.ts';
+import type { LastEntry, LogChange, RowChange, View } from '../../pack/view.ts';
+import type { Revealed } from '../../definitions/define/revealed.ts';
 
 type Fields = Record<string, unknown>;
 

@@ -1,5 +1,5 @@
 import type { Trace, TraceRecord } from '../../../sim/index.ts';
-import { byName } from '../../harness/lists.ts';
+import { byName } from '../../common/lists.ts';
 import { messageOf, REPLY, requestOf } from '../../explain/trace/messages.ts';
 import { NodeStatuses, type NodeStatus } from './statuses.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Plan } from '../../harness/define/plan.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
 import { unmatchedTexts } from './unmatched.ts';
 
 const result = { simMs: 1000 } as RunResult;

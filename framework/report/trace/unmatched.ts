@@ -1,5 +1,5 @@
 import type { JobReport } from '../../harness/job/job.ts';
-import { idleReason } from '../../harness/experiment/idle-reason.ts';
+import { idleReason } from '../../definitions/judge/idle-reason.ts';
 
 /** Maximum number of fault IDs to print. */
 const MAX_IDS = 8;

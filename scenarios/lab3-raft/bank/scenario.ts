@@ -1,16 +1,16 @@
 import { z } from 'zod';
 import { makeRaft } from '../../../raft/index.ts';
 import type { Env } from '../../../sim/index.ts';
-import { NO_ANSWER } from '../../../framework/harness/define/history.ts';
+import { NO_ANSWER } from '../../../framework/definitions/define/history.ts';
 import {
   finishAfterHealing,
   phaseFields,
   settableMs,
-} from '../../../framework/harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
-import type { ClientPlan } from '../../../framework/harness/define/plan.ts';
-import type { Tester } from '../../../framework/harness/define/tester.ts';
-import { linearizable } from '../../../framework/harness/judge/linearizable.ts';
+} from '../../../framework/definitions/define/phases.ts';
+import { defineScenario, type Scenario } from '../../../framework/definitions/define/scenario.ts';
+import type { ClientPlan } from '../../../framework/definitions/define/plan.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
+import { linearizable } from '../../../framework/definitions/judge/linearizable.ts';
 import { Watch } from '../invariants/watch.ts';
 import { accountModel, paymentText, type Payment } from './account.ts';
 import { bankServer, type BankLayers, type PayReply } from './server.ts';

@@ -11,7 +11,7 @@ import {
   type Persister,
 } from '../../../raft/index.ts';
 import { LaterReply, type Env, type Peer } from '../../../sim/index.ts';
-import type { Tester } from '../../../framework/harness/define/tester.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
 import type { Watch } from '../invariants/watch.ts';
 import { SCRIPTED_TIMING } from '../timing.ts';
 import { watchedRaft } from '../watched-raft.ts';

@@ -11,7 +11,7 @@ import {
   type NodeLook,
   type NodeState,
   type StoredEntry,
-} from '../../../framework/harness/index.ts';
+} from '../../../framework/authoring/index.ts';
 import { electionPanel, logGrid, narrateRaft } from '../cluster-view.ts';
 import { raftLook, type RaftFields } from '../raft-look.ts';
 import { paymentText, type Account, type Payment } from './account.ts';

@@ -1,5 +1,5 @@
-import { bugsOfFiles } from '../../../framework/harness/pack/bug-file.ts';
-import type { KnownBug } from '../../../framework/harness/define/known-bug.ts';
+import { bugsOfFiles } from '../../../framework/pack/bug-file.ts';
+import type { KnownBug } from '../../../framework/definitions/define/known-bug.ts';
 import { disks } from './disks.ts';
 import { elections } from './elections.ts';
 import { messages } from './messages.ts';

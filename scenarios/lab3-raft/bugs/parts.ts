@@ -6,7 +6,7 @@ import {
   type RaftPorts,
   type RaftRules,
 } from '../../../raft/index.ts';
-import type { KnownBug } from '../../../framework/harness/define/known-bug.ts';
+import type { KnownBug } from '../../../framework/definitions/define/known-bug.ts';
 
 /** A known bug of lab 3, without the lab number. */
 export type Entry = Omit<KnownBug, 'lab'>;

@@ -14,12 +14,16 @@ import {
   type FaultBudget,
   type Window,
 } from '../../../sim/index.ts';
-import { chaosWindow, drawWorld } from '../../../framework/harness/define/chaos.ts';
-import { healProfile } from '../../../framework/harness/define/environment.ts';
-import { phaseFields, settableMs, type Phases } from '../../../framework/harness/define/phases.ts';
-import type { Decisions } from '../../../framework/harness/define/plan.ts';
-import type { DrawStream } from '../../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../../framework/harness/define/tester.ts';
+import { chaosWindow, drawWorld } from '../../../framework/definitions/define/chaos.ts';
+import { healProfile } from '../../../framework/definitions/define/environment.ts';
+import {
+  phaseFields,
+  settableMs,
+  type Phases,
+} from '../../../framework/definitions/define/phases.ts';
+import type { Decisions } from '../../../framework/definitions/define/plan.ts';
+import type { DrawStream } from '../../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
 import { drawServerFaults } from './chaos-plan.ts';
 import { serverIds } from '../cluster.ts';
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { DamagedState, makeRaft, type MakeRaft } from '../../../raft/index.ts';
 import type { FaultAction } from '../../../sim/index.ts';
-import type { JsonObject } from '../../../framework/harness/define/plan.ts';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
-import type { Scenario } from '../../../framework/harness/define/scenario.ts';
+import type { JsonObject } from '../../../framework/definitions/define/plan.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
+import type { Scenario } from '../../../framework/definitions/define/scenario.ts';
 import { kvEverything } from '../../lab4-kvraft/chaos/all-faults.ts';
 import { makePlan } from '../../../framework/harness/run/make-plan.ts';
 import { runScenario } from '../../../tools/testing/run-scenario.ts';

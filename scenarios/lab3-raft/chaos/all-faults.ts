@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { settableMs } from '../../../framework/harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
-import { viewField } from '../../../framework/harness/define/params.ts';
+import { settableMs } from '../../../framework/definitions/define/phases.ts';
+import { defineScenario, type Scenario } from '../../../framework/definitions/define/scenario.ts';
+import { viewField } from '../../../framework/definitions/define/params.ts';
 import { drawAppends } from './chaos-plan.ts';
 import { lighterParams, logIsLinearizable, throughChaos } from './chaos.ts';
 import { everythingProbes, REFUSED } from './probes.ts';

@@ -1,10 +1,10 @@
 import { markDrawn } from '../../../sim/faults/draw/drawn.ts';
 import type { AimedFaults, FaultAction } from '../../../sim/index.ts';
-import { drawChaos, drawWorld } from '../../../framework/harness/define/chaos.ts';
-import type { Phases } from '../../../framework/harness/define/phases.ts';
-import type { Decisions } from '../../../framework/harness/define/plan.ts';
-import type { DrawStream } from '../../../framework/harness/define/scenario.ts';
-import { drawClients } from '../../../framework/harness/workload/clients.ts';
+import { drawChaos, drawWorld } from '../../../framework/definitions/define/chaos.ts';
+import type { Phases } from '../../../framework/definitions/define/phases.ts';
+import type { Decisions } from '../../../framework/definitions/define/plan.ts';
+import type { DrawStream } from '../../../framework/definitions/define/scenario.ts';
+import { drawClients } from '../../../framework/definitions/define/clients.ts';
 import { serverIds } from '../cluster.ts';
 
 /** Network profiles on which a correct Raft makes progress once the faults end. */

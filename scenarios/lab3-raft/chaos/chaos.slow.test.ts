@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { defineScenario } from '../../../framework/harness/define/scenario.ts';
+import { defineScenario } from '../../../framework/definitions/define/scenario.ts';
 import { raftOf, raftPorts, raftRules } from '../../../raft/index.ts';
 import { runScenario } from '../../../tools/testing/run-scenario.ts';
 import { Official } from '../assertions.ts';

@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import type { AimedFaults, Kinds } from '../../../sim/index.ts';
-import { drawChaos, drawWorld } from '../../../framework/harness/define/chaos.ts';
+import { drawChaos, drawWorld } from '../../../framework/definitions/define/chaos.ts';
 import {
   phaseFields,
   settableMs,
   throughPhases,
-} from '../../../framework/harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
-import { viewField } from '../../../framework/harness/define/params.ts';
+} from '../../../framework/definitions/define/phases.ts';
+import { defineScenario, type Scenario } from '../../../framework/definitions/define/scenario.ts';
+import { viewField } from '../../../framework/definitions/define/params.ts';
 import { Cluster, leader, raftLayers, serverIds } from '../cluster.ts';
 import { raftFields } from '../settings.ts';
 import { brokenFixedTiming } from '../timing.ts';

@@ -1,6 +1,6 @@
 /** The events that the sweeps of Raft, and of the services on it, must produce. */
-import type { Probe } from '../../../framework/harness/judge/check.ts';
-import { oneRunIn, seen, withFault } from '../../../framework/harness/judge/probes.ts';
+import type { Probe } from '../../../framework/definitions/define/check.ts';
+import { oneRunIn, seen, withFault } from '../../../framework/definitions/judge/probes.ts';
 import { damagesDisks, type FaultAction } from '../../../sim/index.ts';
 
 /** Requires that at least one run of a sweep installs a snapshot, unless snapshots are disabled. */

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Random } from '../../../sim/index.ts';
-import type { ClientPlan } from '../../../framework/harness/define/plan.ts';
-import type { DrawStream } from '../../../framework/harness/define/scenario.ts';
+import type { ClientPlan } from '../../../framework/definitions/define/plan.ts';
+import type { DrawStream } from '../../../framework/definitions/define/scenario.ts';
 
 /**
  * The client id of the fault injector, `MajorityShifter`. A plan stores the injector as a client

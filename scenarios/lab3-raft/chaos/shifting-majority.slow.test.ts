@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { packs } from '../../catalogue.ts';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
-import type { Plan } from '../../../framework/harness/define/plan.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
+import type { Plan } from '../../../framework/definitions/define/plan.ts';
 import { userModules } from '../../node-catalogue.ts';
 import { makePlan } from '../../../framework/harness/run/make-plan.ts';
-import { Target } from '../../../framework/harness/load/node-target.ts';
+import { Target } from '../../../framework/loader/load/node-target.ts';
 import { runScenario } from '../../../tools/testing/index.ts';
 import { ADVERSARY, round, type Round } from './shifting-majority-plan.ts';
 

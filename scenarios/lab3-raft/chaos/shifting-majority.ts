@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { drawWorld } from '../../../framework/harness/define/chaos.ts';
-import { phaseFields, settableMs } from '../../../framework/harness/define/phases.ts';
-import type { ClientPlan } from '../../../framework/harness/define/plan.ts';
-import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
-import { oneRunIn, seen } from '../../../framework/harness/judge/probes.ts';
-import { viewField } from '../../../framework/harness/define/params.ts';
+import { drawWorld } from '../../../framework/definitions/define/chaos.ts';
+import { phaseFields, settableMs } from '../../../framework/definitions/define/phases.ts';
+import type { ClientPlan } from '../../../framework/definitions/define/plan.ts';
+import { defineScenario, type Scenario } from '../../../framework/definitions/define/scenario.ts';
+import { oneRunIn, seen } from '../../../framework/definitions/judge/probes.ts';
+import { viewField } from '../../../framework/definitions/define/params.ts';
 import { MajorityShifter } from './majority-shifter.ts';
 import { DISKS, drawAppends } from './chaos-plan.ts';
 import { lighterParams, logIsLinearizable, throughChaos } from './chaos.ts';

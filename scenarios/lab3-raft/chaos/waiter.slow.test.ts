@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { withBug } from '../../../framework/harness/define/implementation.ts';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
+import { withBug } from '../../../framework/definitions/define/implementation.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
 import { makePlan } from '../../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { runPlan, type Run } from '../../../framework/harness/run/run-plan.ts';

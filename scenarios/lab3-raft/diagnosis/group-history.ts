@@ -1,6 +1,6 @@
 /** Reads the RPCs and the published state of each Raft group from a trace. */
 import { paperMethod, type PaperMethod } from '../../../raft/checking/rpc-names.ts';
-import { groupBy } from '../../../framework/harness/group-by.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 
 /** The fields of the paper's requests. Indexes are numbered as the implementation numbers them. */

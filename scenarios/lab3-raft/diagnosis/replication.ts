@@ -8,8 +8,8 @@ import {
   type Exchange,
   type GroupHistory,
 } from './group-history.ts';
-import type { Diagnosis } from '../../../framework/harness/pack/diagnosis.ts';
-import { citedMessage } from '../../../framework/harness/record/diagnosis.ts';
+import type { Diagnosis } from '../../../framework/definitions/define/diagnosis.ts';
+import { citedMessage } from '../../../framework/definitions/recording/diagnosis.ts';
 
 /** An outcome of an RPC repeats if it occurs this often. */
 const REPEATS_MIN = 3;

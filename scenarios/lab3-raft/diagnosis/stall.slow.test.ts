@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Diagnosis } from '../../../framework/harness/pack/diagnosis.ts';
+import type { Diagnosis } from '../../../framework/definitions/define/diagnosis.ts';
 import type { Subject, TraceRecord } from '../../../sim/index.ts';
 import { diagnoseRaftStall } from './stall.ts';
 

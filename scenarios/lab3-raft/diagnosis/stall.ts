@@ -18,7 +18,7 @@ import {
   type GroupHistory,
 } from './group-history.ts';
 import { diagnoseReplication } from './replication.ts';
-import type { Diagnosis } from '../../../framework/harness/pack/diagnosis.ts';
+import type { Diagnosis } from '../../../framework/definitions/define/diagnosis.ts';
 
 /**
  * Describes the first Raft group that is stuck. Returns undefined if none is, or if the clients

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { raftOf, raftPorts, type RaftPorts, raftRules } from '../../../raft/index.ts';
-import type { JsonObject } from '../../../framework/harness/define/plan.ts';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import type { JsonObject } from '../../../framework/definitions/define/plan.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import { makePlan } from '../../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { collectedHeapBytes } from '../../../framework/harness/run/node-heap.ts';

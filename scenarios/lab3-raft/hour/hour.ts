@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { markDrawn } from '../../../sim/faults/draw/drawn.ts';
 import type { RaftLayers } from '../../../raft/index.ts';
-import { seen } from '../../../framework/harness/judge/probes.ts';
-import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../../framework/harness/define/tester.ts';
+import { seen } from '../../../framework/definitions/judge/probes.ts';
+import { defineScenario, type Scenario } from '../../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
 import { agreeOnAll, appliedText, stallText, logIsLinearizable } from '../chaos/chaos.ts';
 import { Waiter } from '../chaos/waiter.ts';
 import { persisterField } from '../persister.ts';

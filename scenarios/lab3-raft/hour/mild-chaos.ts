@@ -1,5 +1,5 @@
 import type { FaultAction, Random } from '../../../sim/index.ts';
-import type { DrawStream } from '../../../framework/harness/define/scenario.ts';
+import type { DrawStream } from '../../../framework/definitions/define/scenario.ts';
 
 /** The target of a fault: a server id, or a selector for the current leader. */
 type Aim = string | { readonly select: string };

@@ -1,5 +1,5 @@
 import type { StartResult } from '../../../raft/index.ts';
-import { NO_ANSWER, NO_EFFECT } from '../../../framework/harness/define/history.ts';
+import { NO_ANSWER, NO_EFFECT } from '../../../framework/definitions/define/history.ts';
 import type { Cluster } from '../cluster.ts';
 
 type Answer = { readonly index: number } | typeof NO_ANSWER | typeof NO_EFFECT;

@@ -4,7 +4,7 @@ import type {
   Lesson,
   Move,
   RunSpec,
-} from '../../../framework/harness/index.ts';
+} from '../../../framework/authoring/index.ts';
 import { ANN, BOB, crash, CY, heal, names, partition, pay, restart, scripted } from './script.ts';
 import { S1, S2, S3, S4, S5, timeOut, type Script } from './script.ts';
 import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';

@@ -1,4 +1,4 @@
-import type { Challenge, Lesson } from '../../../framework/harness/index.ts';
+import type { Challenge, Lesson } from '../../../framework/authoring/index.ts';
 import { ANN, crash, heal, names, partition, pay, restart, scripted } from './script.ts';
 import { S1, S2, S3, S4, S5, timeOut } from './script.ts';
 import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';

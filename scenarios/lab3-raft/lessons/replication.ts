@@ -1,4 +1,4 @@
-import type { Lesson, RunSpec } from '../../../framework/harness/index.ts';
+import type { Lesson, RunSpec } from '../../../framework/authoring/index.ts';
 import { ANN, BOB, crash, heal, names, partition, pay, scripted } from './script.ts';
 import { S1, S2, S3, S4, S5 } from './script.ts';
 

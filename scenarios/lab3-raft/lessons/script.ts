@@ -1,5 +1,5 @@
 /** Names and building blocks for the runs of the Raft lessons. */
-import type { Intent, Move, RunSpec } from '../../../framework/harness/index.ts';
+import type { Intent, Move, RunSpec } from '../../../framework/authoring/index.ts';
 
 export const S1 = 'S1';
 export const S2 = 'S2';

@@ -1,4 +1,4 @@
-import type { Lesson, Move, RunSpec } from '../../../framework/harness/index.ts';
+import type { Lesson, Move, RunSpec } from '../../../framework/authoring/index.ts';
 import { ANN, crash, names, pay, restart, S1, S2, S3, scripted, type Script } from './script.ts';
 
 /** Five payments, 100 ms apart. The balance is $80 after the fourth, and $90 after the last. */

@@ -4,7 +4,7 @@ import type {
   Move,
   RunSpec,
   Slider,
-} from '../../../framework/harness/index.ts';
+} from '../../../framework/authoring/index.ts';
 import { ANN, crash, names, pay, restart, S1, S2, S3, scripted } from './script.ts';
 
 const CRASH_MS = 1200;

@@ -1,4 +1,4 @@
-import type { ClusterState, Lesson, Move, RunSpec } from '../../../framework/harness/index.ts';
+import type { ClusterState, Lesson, Move, RunSpec } from '../../../framework/authoring/index.ts';
 import type { RequestVoteReply, Role } from '../../../raft/index.ts';
 import { ANN, crash, names, partition, pay, restart, S1, S2, S3, scripted } from './script.ts';
 import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';

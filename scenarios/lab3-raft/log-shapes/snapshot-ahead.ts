@@ -3,7 +3,7 @@
  * leader then resends entries that this snapshot covers, or sends an older snapshot. The follower
  * must not reject such requests forever, ignore the new entries in them, or roll back its state.
  */
-import { FaultSwitch } from '../../../framework/harness/workload/fault-switch.ts';
+import { FaultSwitch } from '../../../framework/authoring/workload/fault-switch.ts';
 import type { Random } from '../../../sim/index.ts';
 import type { Official } from '../assertions.ts';
 import type { Cluster } from '../cluster.ts';

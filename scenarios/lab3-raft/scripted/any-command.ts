@@ -1,5 +1,5 @@
 import type { ScriptedTest } from '../scripted.ts';
-import { valueText } from '../../../framework/harness/value-text.ts';
+import { valueText } from '../../../framework/common/value-text.ts';
 
 /** The commands to replicate, including falsy values and a duplicate. */
 const COMMANDS = [0, '', false, null, 'a', 'a', [], {}];

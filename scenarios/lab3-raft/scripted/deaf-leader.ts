@@ -1,4 +1,4 @@
-import { Traffic } from '../../../framework/harness/system/traffic.ts';
+import { Traffic } from '../../../framework/authoring/system/traffic.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ScriptedTest } from '../scripted.ts';
 

@@ -1,4 +1,4 @@
-import { RPC_FAULTS, RpcFaults } from '../../../framework/harness/workload/rpc-faults.ts';
+import { RPC_FAULTS, RpcFaults } from '../../../framework/authoring/workload/rpc-faults.ts';
 import type { ScriptedTest } from '../scripted.ts';
 
 const SNAPSHOT_EVERY = 3;

@@ -2,7 +2,7 @@ import {
   expectBoundedGrowth,
   randomText,
   storedBytes,
-} from '../../../framework/harness/workload/growth.ts';
+} from '../../../framework/authoring/workload/growth.ts';
 import type { ScriptedTest } from '../scripted.ts';
 
 const SNAPSHOT_EVERY = 10;

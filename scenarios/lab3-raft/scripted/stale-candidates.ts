@@ -1,5 +1,5 @@
-import type { Decisions } from '../../../framework/harness/define/plan.ts';
-import type { DrawStream } from '../../../framework/harness/define/scenario.ts';
+import type { Decisions } from '../../../framework/definitions/define/plan.ts';
+import type { DrawStream } from '../../../framework/definitions/define/scenario.ts';
 import type { ScriptedTest } from '../scripted.ts';
 
 const SERVERS = 5;

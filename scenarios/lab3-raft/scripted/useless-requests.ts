@@ -1,4 +1,4 @@
-import { traceLayerCall } from '../../../framework/harness/record/layer-call.ts';
+import { traceLayerCall } from '../../../framework/definitions/recording/layer-call.ts';
 import type { ObservedMessage } from '../invariants/observed-message.ts';
 import type { ScriptedTest } from '../scripted.ts';
 

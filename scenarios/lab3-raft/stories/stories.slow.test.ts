@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
-import { withBug, type Implementation } from '../../../framework/harness/define/implementation.ts';
-import { storyOutcome, type Story } from '../../../framework/harness/pack/story.ts';
+import {
+  withBug,
+  type Implementation,
+} from '../../../framework/definitions/define/implementation.ts';
+import { storyOutcome, type Story } from '../../../framework/pack/story.ts';
 import { makePlan } from '../../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { runPlan } from '../../../framework/harness/run/run-plan.ts';

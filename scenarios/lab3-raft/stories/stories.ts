@@ -1,5 +1,5 @@
 /** The situations of the Raft lessons, set up from outside so that they fit any implementation. */
-import type { Story } from '../../../framework/harness/pack/story.ts';
+import type { Story } from '../../../framework/pack/story.ts';
 import type { Official } from '../assertions.ts';
 import type { Cluster } from '../cluster.ts';
 import { scriptedScenario, type ScriptedTest } from '../scripted.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
-import type { Plan } from '../../../framework/harness/define/plan.ts';
-import type { Scenario } from '../../../framework/harness/define/scenario.ts';
+import type { Plan } from '../../../framework/definitions/define/plan.ts';
+import type { Scenario } from '../../../framework/definitions/define/scenario.ts';
 import { clientIntents, faultActions, plans } from '../../../tools/testing/index.ts';
 
 /** Length of the fault phase, in ms. The phase overlaps the first election and the commands. */

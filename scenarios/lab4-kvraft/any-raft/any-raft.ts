@@ -1,7 +1,7 @@
 /** Tests a replicated state machine against the worst Raft that the contract of lab 3 allows. */
-import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../../framework/harness/define/tester.ts';
-import { expectBoundedGrowth } from '../../../framework/harness/workload/growth.ts';
+import { defineScenario, type Scenario } from '../../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
+import { expectBoundedGrowth } from '../../../framework/authoring/workload/growth.ts';
 import { makeRsm, type Rsm, type RsmLayers } from '../../../raft/index.ts';
 import type { Env, Random } from '../../../sim/index.ts';
 import { serverIds } from '../../lab3-raft/cluster.ts';

@@ -1,5 +1,5 @@
-import type { Tester } from '../../../framework/harness/define/tester.ts';
-import { traceLayerCall } from '../../../framework/harness/record/layer-call.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
+import { traceLayerCall } from '../../../framework/definitions/recording/layer-call.ts';
 import type { Apply, MakeRaft, Persister } from '../../../raft/index.ts';
 import type { Env } from '../../../sim/index.ts';
 

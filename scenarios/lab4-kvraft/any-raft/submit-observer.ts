@@ -1,7 +1,7 @@
-import type { Tester } from '../../../framework/harness/define/tester.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
 import type { StateMachine, SubmitResult } from '../../../raft/index.ts';
 import type { ScriptedRaft } from './scripted-raft.ts';
-import { valueText } from '../../../framework/harness/value-text.ts';
+import { valueText } from '../../../framework/common/value-text.ts';
 
 /** The time within which a server that is not the leader must return from `submit`, in ms. */
 export const RETURN_MS = 1000;

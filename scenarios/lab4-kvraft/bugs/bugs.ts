@@ -1,5 +1,5 @@
-import { bugsOfFiles } from '../../../framework/harness/pack/bug-file.ts';
-import type { Bug } from '../../../framework/harness/pack/define-pack.ts';
+import { bugsOfFiles } from '../../../framework/pack/bug-file.ts';
+import type { Bug } from '../../../framework/pack/define-pack.ts';
 import { clerks } from './clerks.ts';
 import { edits } from './edits.ts';
 import { leases } from './leases.ts';

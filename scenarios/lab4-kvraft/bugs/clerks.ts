@@ -1,4 +1,4 @@
-import type { Bug } from '../../../framework/harness/pack/define-pack.ts';
+import type { Bug } from '../../../framework/pack/define-pack.ts';
 import { withClerkPort, withClerkRule } from './parts.ts';
 
 /** Known bugs in the clerk: server selection, retries and the handling of lost replies. */

@@ -1,5 +1,5 @@
-import type { Bug } from '../../../framework/harness/pack/define-pack.ts';
-import type { Edit } from '../../../framework/harness/define/known-bug.ts';
+import type { Bug } from '../../../framework/pack/define-pack.ts';
+import type { Edit } from '../../../framework/definitions/define/known-bug.ts';
 
 /**
  * Defines a bug as a text replacement in `examples/kvraft-async.ts`, a second solution to lab 4.

@@ -1,5 +1,5 @@
 /** A server that answers gets under a lease (Raft §8), and the known bugs in such a lease. */
-import type { Bug } from '../../../framework/harness/pack/define-pack.ts';
+import type { Bug } from '../../../framework/pack/define-pack.ts';
 import {
   replicatedKvServer,
   replicatedServerPorts,

@@ -1,4 +1,4 @@
-import type { Bug } from '../../../framework/harness/pack/define-pack.ts';
+import type { Bug } from '../../../framework/pack/define-pack.ts';
 import {
   kvMachine,
   kvMachineRules,

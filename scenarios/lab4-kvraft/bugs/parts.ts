@@ -18,7 +18,7 @@ import {
   type RsmPorts,
   type RsmRules,
 } from '../../../raft/index.ts';
-import type { Bug } from '../../../framework/harness/pack/define-pack.ts';
+import type { Bug } from '../../../framework/pack/define-pack.ts';
 
 /**
  * A buggy implementation. `layers` holds the components that replace the reference ones. `seam`

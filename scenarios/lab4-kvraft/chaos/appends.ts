@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import type { KvClerk, ReplicatedKvLayers } from '../../../kvsrv/index.ts';
 import type { Env } from '../../../sim/index.ts';
-import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../../framework/harness/define/tester.ts';
-import { readBack } from '../../../framework/harness/workload/keyed.ts';
-import { oneRunIn } from '../../../framework/harness/judge/probes.ts';
+import { defineScenario, type Scenario } from '../../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
+import { readBack } from '../../../framework/authoring/workload/keyed.ts';
+import { oneRunIn } from '../../../framework/definitions/judge/probes.ts';
 import { kvIsLinearizable } from '../../lab2-kv/checks.ts';
 import { addKvServers, addRecordedClerk, replicatedKvLayers } from '../cluster.ts';
 import { throughTroubles } from '../fault-round.ts';

@@ -1,10 +1,10 @@
 import { openMaybe } from '../../../porcupine-ts/models/open-maybe.ts';
 import type { VersionedKvOperation } from '../../../porcupine-ts/index.ts';
 import { profileByName } from '../../../sim/index.ts';
-import { linearizable } from '../../../framework/harness/judge/linearizable.ts';
-import type { ClientPlan } from '../../../framework/harness/define/plan.ts';
-import type { Check } from '../../../framework/harness/judge/check.ts';
-import { canGiveUp } from '../../../framework/harness/workload/clients.ts';
+import { linearizable } from '../../../framework/definitions/judge/linearizable.ts';
+import type { ClientPlan } from '../../../framework/definitions/define/plan.ts';
+import type { Check } from '../../../framework/definitions/define/check.ts';
+import { canGiveUp } from '../../../framework/definitions/define/clients.ts';
 import { isKvExtended, kvModel } from '../../lab2-kv/declared-model.ts';
 
 /**

@@ -1,9 +1,9 @@
 import type { AimedFaults, FaultAction, Random } from '../../../sim/index.ts';
-import { drawChaos, drawWorld } from '../../../framework/harness/define/chaos.ts';
-import type { Phases } from '../../../framework/harness/define/phases.ts';
-import type { Decisions, Intent } from '../../../framework/harness/define/plan.ts';
-import type { DrawStream } from '../../../framework/harness/define/scenario.ts';
-import { drawClients, drawPatience } from '../../../framework/harness/workload/clients.ts';
+import { drawChaos, drawWorld } from '../../../framework/definitions/define/chaos.ts';
+import type { Phases } from '../../../framework/definitions/define/phases.ts';
+import type { Decisions, Intent } from '../../../framework/definitions/define/plan.ts';
+import type { DrawStream } from '../../../framework/definitions/define/scenario.ts';
+import { drawClients, drawPatience } from '../../../framework/definitions/define/clients.ts';
 import { serverIds } from '../../lab3-raft/cluster.ts';
 import {
   DISKS,

@@ -1,27 +1,27 @@
 import { z } from 'zod';
 import type { ReplicatedKvLayers } from '../../../kvsrv/index.ts';
-import type { Probe } from '../../../framework/harness/judge/check.ts';
-import { oneRunIn, seen, withFault } from '../../../framework/harness/judge/probes.ts';
+import type { Probe } from '../../../framework/definitions/define/check.ts';
+import { oneRunIn, seen, withFault } from '../../../framework/definitions/judge/probes.ts';
 import {
   expectClientsDone,
   phaseFields,
   type Phases,
   settableMs,
   throughPhases,
-} from '../../../framework/harness/define/phases.ts';
-import { DEPOSITIONS, type Plan } from '../../../framework/harness/define/plan.ts';
-import type { Selector } from '../../../framework/harness/define/scenario.ts';
-import type { RunState, Tester } from '../../../framework/harness/define/tester.ts';
-import { keysOf, readBack } from '../../../framework/harness/workload/keyed.ts';
+} from '../../../framework/definitions/define/phases.ts';
+import { DEPOSITIONS, type Plan } from '../../../framework/definitions/define/plan.ts';
+import type { Selector } from '../../../framework/definitions/define/scenario.ts';
+import type { RunState, Tester } from '../../../framework/definitions/define/tester.ts';
+import { keysOf, readBack } from '../../../framework/authoring/workload/keyed.ts';
 import {
   addKvClient,
   kvExperiment,
   type ReadParams,
-} from '../../../framework/harness/workload/versioned-kv.ts';
+} from '../../../framework/authoring/workload/versioned-kv.ts';
 import { addKvServers, addRecordedClerk, type KvReplicas } from '../cluster.ts';
 import type { ChaosParams } from './chaos-plan.ts';
-import type { BrokenAssumption } from '../../../framework/harness/define/assumptions.ts';
-import type { ExperimentSupport } from '../../../framework/harness/define/experiment-support.ts';
+import type { BrokenAssumption } from '../../../framework/definitions/define/assumptions.ts';
+import type { ExperimentSupport } from '../../../framework/definitions/define/experiment-support.ts';
 import { duplicatedPuts } from '../../lab2-kv/assumptions.ts';
 import { brokenTiming, slowdownOf, timingOf, type TimingParams } from '../../lab3-raft/timing.ts';
 import type { StorageParams } from '../../lab3-raft/chaos/chaos-plan.ts';

@@ -1,15 +1,18 @@
 import { z } from 'zod';
 import { makeProductionRaft } from '../../../systems/raft-beyond/lab-adapter.ts';
-import { settableMs } from '../../../framework/harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
+import { settableMs } from '../../../framework/definitions/define/phases.ts';
+import { defineScenario, type Scenario } from '../../../framework/definitions/define/scenario.ts';
 import {
   busyAround,
   drawIsSteady,
   loadField,
   momentsOf,
-} from '../../../framework/harness/workload/follow-faults.ts';
-import { drawKvOperations, readsField } from '../../../framework/harness/workload/versioned-kv.ts';
-import { oneRunIn } from '../../../framework/harness/judge/probes.ts';
+} from '../../../framework/definitions/define/follow-faults.ts';
+import {
+  drawKvOperations,
+  readsField,
+} from '../../../framework/authoring/workload/versioned-kv.ts';
+import { oneRunIn } from '../../../framework/definitions/judge/probes.ts';
 import { chaosIsLinearizable } from './chaos-check.ts';
 import { drawReplicatedChaos } from './chaos-plan.ts';
 import {
@@ -28,7 +31,7 @@ import {
   MAX_CLIENTS,
   MAX_OPERATIONS,
   MAX_SERVERS,
-} from '../../../framework/harness/define/experiment-support.ts';
+} from '../../../framework/definitions/define/experiment-support.ts';
 import { kvRaftCluster } from '../declaration.ts';
 import { checkStorage, serviceFields } from '../service-fields.ts';
 

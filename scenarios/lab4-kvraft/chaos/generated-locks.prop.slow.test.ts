@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { packs } from '../../catalogue.ts';
-import type { Plan } from '../../../framework/harness/define/plan.ts';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
+import type { Plan } from '../../../framework/definitions/define/plan.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
 import { bearableKinds, clientIntents, faultActions, plans } from '../../../tools/testing/index.ts';
 import { drawing, eachKind, passing, ActivityTotals } from '../../testing/passing-plans.ts';
 

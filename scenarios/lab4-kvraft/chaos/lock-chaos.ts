@@ -1,16 +1,16 @@
 import { z } from 'zod';
 import { lockRules, type ClerkOptions, type KvClerk } from '../../../kvsrv/index.ts';
 import type { Env } from '../../../sim/index.ts';
-import { settableMs } from '../../../framework/harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
+import { settableMs } from '../../../framework/definitions/define/phases.ts';
+import { defineScenario, type Scenario } from '../../../framework/definitions/define/scenario.ts';
 import {
   busyAround,
   drawIsSteady,
   loadField,
   momentsOf,
-} from '../../../framework/harness/workload/follow-faults.ts';
-import { countedClerk } from '../../../framework/harness/workload/versioned-kv.ts';
-import { oneRunIn } from '../../../framework/harness/judge/probes.ts';
+} from '../../../framework/definitions/define/follow-faults.ts';
+import { countedClerk } from '../../../framework/authoring/workload/versioned-kv.ts';
+import { oneRunIn } from '../../../framework/definitions/judge/probes.ts';
 import { lockIsExclusive } from '../../lab2-kv/checks.ts';
 import { addHolders, drawHolderPauses, drawHolds } from '../../lab2-kv/hold-in-turn.ts';
 import { holder } from '../../lab2-kv/recorded-lock.ts';
@@ -30,7 +30,7 @@ import {
   MAX_CLIENTS,
   MAX_OPERATIONS,
   MAX_SERVERS,
-} from '../../../framework/harness/define/experiment-support.ts';
+} from '../../../framework/definitions/define/experiment-support.ts';
 import { kvRaftCluster } from '../declaration.ts';
 import { brokenTiming } from '../../lab3-raft/timing.ts';
 import { withLocks } from '../../clusters.ts';

@@ -1,4 +1,4 @@
-import type { Lesson, Move, RunSpec, Scenario } from '../../../framework/harness/index.ts';
+import type { Lesson, Move, RunSpec, Scenario } from '../../../framework/authoring/index.ts';
 import { scriptedClient } from '../../lab2-kv/cluster-view.ts';
 import { bank } from '../../lab3-raft/bank/scenario.ts';
 import { ANN, crash, names, S1, S2, S3, scripted } from '../../lab3-raft/lessons/script.ts';

@@ -1,4 +1,4 @@
-import type { Lesson, Move, RunSpec } from '../../../framework/harness/index.ts';
+import type { Lesson, Move, RunSpec } from '../../../framework/authoring/index.ts';
 import { names } from '../../lab3-raft/lessons/script.ts';
 import { SCRIPTED_TIMING } from '../../lab3-raft/timing.ts';
 import { quietService } from '../cluster-view.ts';

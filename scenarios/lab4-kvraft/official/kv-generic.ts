@@ -1,10 +1,14 @@
 import { z } from 'zod';
 import type { ReplicatedKvLayers } from '../../../kvsrv/index.ts';
 import type { Env } from '../../../sim/index.ts';
-import type { ClientPlan } from '../../../framework/harness/define/plan.ts';
-import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../../framework/harness/define/tester.ts';
-import { viewField, hasCourseRules, rulesField } from '../../../framework/harness/define/params.ts';
+import type { ClientPlan } from '../../../framework/definitions/define/plan.ts';
+import { defineScenario, type Scenario } from '../../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
+import {
+  viewField,
+  hasCourseRules,
+  rulesField,
+} from '../../../framework/definitions/define/params.ts';
 import { kvIsLinearizable } from '../../lab2-kv/checks.ts';
 import { addKvServers, addRecordedClerk, type KvReplicas, replicatedKvLayers } from '../cluster.ts';
 import { checkSizes } from './size-check.ts';

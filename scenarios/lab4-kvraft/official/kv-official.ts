@@ -1,4 +1,4 @@
-import type { Scenario } from '../../../framework/harness/define/scenario.ts';
+import type { Scenario } from '../../../framework/definitions/define/scenario.ts';
 import { genericScenario } from './kv-generic.ts';
 import { basic4B, matrix4B, matrix4C, troubled4B } from './kv-matrix.ts';
 import { scriptedScenario } from '../kv-scripted.ts';

@@ -1,4 +1,4 @@
-import { hasCourseRules } from '../../../framework/harness/define/params.ts';
+import { hasCourseRules } from '../../../framework/definitions/define/params.ts';
 import { SMALL_STATE } from './kv-matrix.ts';
 import type { ScriptedTest, ScriptRun } from '../kv-scripted.ts';
 import { checkSizes } from './size-check.ts';

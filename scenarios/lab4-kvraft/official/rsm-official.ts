@@ -1,11 +1,15 @@
 import { z } from 'zod';
-import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
+import { defineScenario, type Scenario } from '../../../framework/definitions/define/scenario.ts';
 import type { SubmitResult } from '../../../raft/index.ts';
-import type { Tester } from '../../../framework/harness/define/tester.ts';
-import { viewField, hasCourseRules, rulesField } from '../../../framework/harness/define/params.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
+import {
+  viewField,
+  hasCourseRules,
+  rulesField,
+} from '../../../framework/definitions/define/params.ts';
 import { RsmCluster, rsmLayers } from '../rsm-cluster.ts';
 import { stricter } from '../../stricter.ts';
-import { valueText } from '../../../framework/harness/value-text.ts';
+import { valueText } from '../../../framework/common/value-text.ts';
 import { raftFields } from '../../lab3-raft/settings.ts';
 import { brokenFixedTiming } from '../../lab3-raft/timing.ts';
 

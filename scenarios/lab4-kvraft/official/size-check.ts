@@ -1,5 +1,5 @@
 import type { ReplicatedKvLayers } from '../../../kvsrv/index.ts';
-import type { Tester } from '../../../framework/harness/define/tester.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
 import type { KvReplicas } from '../cluster.ts';
 
 /** The maximum size of Raft's state, as a multiple of the snapshot threshold. */

@@ -1,11 +1,11 @@
 import type { Env } from '../../../sim/index.ts';
 import type { KvClerk, ReplicatedKvLayers } from '../../../kvsrv/index.ts';
-import type { HistoryLine } from '../../../framework/harness/define/history.ts';
-import type { Tester } from '../../../framework/harness/define/tester.ts';
-import { hasCourseRules } from '../../../framework/harness/define/params.ts';
-import { keysOf, readBack } from '../../../framework/harness/workload/keyed.ts';
+import type { HistoryLine } from '../../../framework/definitions/define/history.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
+import { hasCourseRules } from '../../../framework/definitions/define/params.ts';
+import { keysOf, readBack } from '../../../framework/authoring/workload/keyed.ts';
 import { addRecordedClerk, type KvReplicas } from '../cluster.ts';
-import { groupBy } from '../../../framework/harness/group-by.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
 
 /** For one key, the number of puts that returned OK and the number that returned ErrMaybe. */
 interface Puts {

@@ -1,6 +1,6 @@
-import { finishWithoutStall } from '../../../framework/harness/define/phases.ts';
-import type { Scenario } from '../../../framework/harness/define/scenario.ts';
-import { putAtAnyVersion } from '../../../framework/harness/workload/versioned-kv.ts';
+import { finishWithoutStall } from '../../../framework/definitions/define/phases.ts';
+import type { Scenario } from '../../../framework/definitions/define/scenario.ts';
+import { putAtAnyVersion } from '../../../framework/authoring/workload/versioned-kv.ts';
 import { tryAnyRequests } from '../../lab2-kv/any-request.ts';
 import { addRecordedClerk } from '../cluster.ts';
 import { scriptedScenario } from '../kv-scripted.ts';

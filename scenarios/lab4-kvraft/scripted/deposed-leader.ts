@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
+import { defineScenario, type Scenario } from '../../../framework/definitions/define/scenario.ts';
 import { RsmCluster, rsmLayers } from '../rsm-cluster.ts';
-import { valueText } from '../../../framework/harness/value-text.ts';
+import { valueText } from '../../../framework/common/value-text.ts';
 import { raftFields } from '../../lab3-raft/settings.ts';
 import { brokenFixedTiming } from '../../lab3-raft/timing.ts';
 

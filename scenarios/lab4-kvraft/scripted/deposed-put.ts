@@ -3,9 +3,9 @@
  * Its successor applies the put, and then rejects the clerk's retry because of the version. The
  * clerk must return ErrMaybe, although none of its calls has failed.
  */
-import type { Scenario } from '../../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../../framework/harness/define/tester.ts';
-import { FaultSwitch } from '../../../framework/harness/workload/fault-switch.ts';
+import type { Scenario } from '../../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
+import { FaultSwitch } from '../../../framework/authoring/workload/fault-switch.ts';
 import { scriptedScenario, type ScriptRun } from '../kv-scripted.ts';
 import { askStaleLeaders, expectServed, finishAtOldLeader } from './stale-leader.ts';
 

@@ -1,7 +1,7 @@
-import type { Scenario } from '../../../framework/harness/define/scenario.ts';
-import { RPC_FAULTS, RpcFaults } from '../../../framework/harness/workload/rpc-faults.ts';
-import { writeInRounds } from '../../../framework/harness/workload/rival-writers.ts';
-import { ScriptedNode } from '../../../framework/harness/workload/scripted-node.ts';
+import type { Scenario } from '../../../framework/definitions/define/scenario.ts';
+import { RPC_FAULTS, RpcFaults } from '../../../framework/authoring/workload/rpc-faults.ts';
+import { writeInRounds } from '../../../framework/authoring/workload/rival-writers.ts';
+import { ScriptedNode } from '../../../framework/authoring/workload/scripted-node.ts';
 import { addRecordedClerk } from '../cluster.ts';
 import { scriptedScenario } from '../kv-scripted.ts';
 

@@ -1,4 +1,4 @@
-import type { Scenario } from '../../../framework/harness/define/scenario.ts';
+import type { Scenario } from '../../../framework/definitions/define/scenario.ts';
 import { scriptedScenario } from '../kv-scripted.ts';
 
 const ROUNDS = 3;

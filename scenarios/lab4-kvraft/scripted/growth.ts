@@ -1,9 +1,9 @@
-import type { Scenario } from '../../../framework/harness/define/scenario.ts';
+import type { Scenario } from '../../../framework/definitions/define/scenario.ts';
 import {
   expectBoundedGrowth,
   randomText,
   storedBytes,
-} from '../../../framework/harness/workload/growth.ts';
+} from '../../../framework/authoring/workload/growth.ts';
 import { scriptedScenario } from '../kv-scripted.ts';
 
 export const GROWTH_CHECK = 'snapshots keep the stored bytes independent of the history';

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { loadUserCode } from '../../../framework/harness/user-code/node-user-code.ts';
+import { loadUserCode } from '../../../framework/loader/user-code/node-user-code.ts';
 import { userModules } from '../../node-catalogue.ts';
 import { type Change, withChanges } from '../../source-changes.ts';
 import { failedCheck } from '../../testing/node-changed-example.ts';

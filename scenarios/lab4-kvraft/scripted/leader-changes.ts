@@ -4,10 +4,10 @@
  * Random faults rarely produce that timing, so each round of this scenario sets it up deliberately.
  * The linearizability check verifies the results.
  */
-import { DEPOSITIONS, type ClientPlan } from '../../../framework/harness/define/plan.ts';
-import type { DrawStream, Scenario } from '../../../framework/harness/define/scenario.ts';
+import { DEPOSITIONS, type ClientPlan } from '../../../framework/definitions/define/plan.ts';
+import type { DrawStream, Scenario } from '../../../framework/definitions/define/scenario.ts';
 import { MAX_COVERED_DRIFT_PPM } from '../../../framework/harness/experiment/fault-effects.ts';
-import { FaultSwitch } from '../../../framework/harness/workload/fault-switch.ts';
+import { FaultSwitch } from '../../../framework/authoring/workload/fault-switch.ts';
 import type { Random } from '../../../sim/index.ts';
 import { scriptedScenario, type ScriptRun } from '../kv-scripted.ts';
 import type { ScriptedClient } from '../scripted-client.ts';

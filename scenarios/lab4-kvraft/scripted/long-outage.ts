@@ -1,5 +1,5 @@
-import type { Scenario } from '../../../framework/harness/define/scenario.ts';
-import { outlastOutage } from '../../../framework/harness/workload/outage.ts';
+import type { Scenario } from '../../../framework/definitions/define/scenario.ts';
+import { outlastOutage } from '../../../framework/authoring/workload/outage.ts';
 import { addRecordedClerk } from '../cluster.ts';
 import { scriptedScenario } from '../kv-scripted.ts';
 

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { KvClerk, ReplicatedKvLayers } from '../../../kvsrv/index.ts';
-import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../../framework/harness/define/tester.ts';
-import { storedBytes } from '../../../framework/harness/workload/growth.ts';
+import { defineScenario, type Scenario } from '../../../framework/definitions/define/scenario.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
+import { storedBytes } from '../../../framework/authoring/workload/growth.ts';
 import { addClerk, addKvServers, replicatedKvLayers } from '../cluster.ts';
 import { GROWTH_CHECK } from './growth.ts';
 

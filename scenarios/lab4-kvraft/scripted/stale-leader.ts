@@ -3,8 +3,8 @@
  * replies from its local state is wrong only at such a moment. The request must also be the clerk's
  * first attempt, because after a timeout the clerk turns a wrong error into ErrMaybe.
  */
-import type { Tester } from '../../../framework/harness/define/tester.ts';
-import type { ScriptedNode } from '../../../framework/harness/workload/scripted-node.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
+import type { ScriptedNode } from '../../../framework/authoring/workload/scripted-node.ts';
 import type { KvClerk } from '../../../kvsrv/index.ts';
 import type { ScriptRun } from '../kv-scripted.ts';
 

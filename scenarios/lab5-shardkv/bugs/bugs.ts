@@ -1,5 +1,5 @@
-import { bugsOfFiles } from '../../../framework/harness/pack/bug-file.ts';
-import type { Bug } from '../../../framework/harness/pack/define-pack.ts';
+import { bugsOfFiles } from '../../../framework/pack/bug-file.ts';
+import type { Bug } from '../../../framework/pack/define-pack.ts';
 import { ctrlerBugs } from './ctrlers.ts';
 import { groupBugs } from './groups.ts';
 

@@ -1,4 +1,4 @@
-import type { Bug } from '../../../framework/harness/pack/define-pack.ts';
+import type { Bug } from '../../../framework/pack/define-pack.ts';
 import { throughTheLog } from '../../../kvsrv/index.ts';
 import { type GroupRequest, groupRules, shardOf, type Shards } from '../../../shardkv/index.ts';
 import { withGroup } from './parts.ts';

@@ -1,6 +1,6 @@
 /** Tests the groups against the worst controller and network that the handout allows. */
-import { randomText } from '../../../framework/harness/workload/growth.ts';
-import { ScriptedNode } from '../../../framework/harness/workload/scripted-node.ts';
+import { randomText } from '../../../framework/authoring/workload/growth.ts';
+import { ScriptedNode } from '../../../framework/authoring/workload/scripted-node.ts';
 import { FIRST_NUM, shardOf, type Gid, type GroupClerk } from '../../../shardkv/index.ts';
 import type { Random } from '../../../sim/index.ts';
 import {
@@ -10,7 +10,7 @@ import {
 } from '../../lab4-kvraft/scripted/stale-leader.ts';
 import { FIRST_GID } from '../cluster.ts';
 import { keys, type ScriptedTest, type ScriptRun } from '../scripted.ts';
-import { checkedResult } from '../../../framework/harness/judge/checked-result.ts';
+import { checkedResult } from '../../../framework/definitions/judge/checked-result.ts';
 
 const GIDS = [FIRST_GID, FIRST_GID + 1] as const;
 const MOVES = 6;

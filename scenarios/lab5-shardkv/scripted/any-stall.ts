@@ -5,7 +5,7 @@ import { FIRST_GID, STORE_SERVER, type Attempt } from '../cluster.ts';
 import { expectNoLeftOver, expectServed } from '../convergence.ts';
 import { addGroup, ScriptedClient, ScriptedCtrler } from '../scripted.ts';
 import type { ScriptedTest, ScriptRun } from '../scripted.ts';
-import { jsonText } from '../../../framework/harness/value-text.ts';
+import { jsonText } from '../../../framework/common/value-text.ts';
 
 const SHARDS = 4;
 const KEYS = ['k0', 'k1', 'k2', 'k3'];

@@ -1,5 +1,5 @@
-import { finishWithoutStall } from '../../../framework/harness/define/phases.ts';
-import { putAtAnyVersion } from '../../../framework/harness/workload/versioned-kv.ts';
+import { finishWithoutStall } from '../../../framework/definitions/define/phases.ts';
+import { putAtAnyVersion } from '../../../framework/authoring/workload/versioned-kv.ts';
 import { tryAnyRequests } from '../../lab2-kv/any-request.ts';
 import { FIRST_GID } from '../cluster.ts';
 import { addGroup, begin, ScriptedCtrler, type ScriptedTest } from '../scripted.ts';

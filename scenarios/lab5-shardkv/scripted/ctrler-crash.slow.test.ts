@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ctrlerPorts, ctrlerRules, shardCtrler } from '../../../shardkv/index.ts';
 import { crashPointsOf, type FaultAction } from '../../../sim/index.ts';
-import type { Implementation } from '../../../framework/harness/define/implementation.ts';
+import type { Implementation } from '../../../framework/definitions/define/implementation.ts';
 import { makePlan } from '../../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { runPlan, type Run, type RunOptions } from '../../../framework/harness/run/run-plan.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { joined, left, shardOf, type ShardCtrler } from '../../../shardkv/index.ts';
-import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
-import { oneRunIn, seen } from '../../../framework/harness/judge/probes.ts';
-import type { Tester } from '../../../framework/harness/define/tester.ts';
+import { defineScenario, type Scenario } from '../../../framework/definitions/define/scenario.ts';
+import { oneRunIn, seen } from '../../../framework/definitions/judge/probes.ts';
+import type { Tester } from '../../../framework/definitions/define/tester.ts';
 import { kvIsLinearizable } from '../../lab2-kv/checks.ts';
 import { expectNoLeftOver, expectServed } from '../convergence.ts';
 import { FIRST_GID, type Lab5Layers, ShardCluster, shardLayers } from '../cluster.ts';

@@ -3,7 +3,7 @@ import {
   RPC_FAULTS,
   RpcFaults,
   type RpcTarget,
-} from '../../../framework/harness/workload/rpc-faults.ts';
+} from '../../../framework/authoring/workload/rpc-faults.ts';
 import { type Gid, ownerOf, type ShardConfig } from '../../../shardkv/index.ts';
 import type { SentMessage } from '../../../sim/index.ts';
 import { FIRST_GID } from '../cluster.ts';

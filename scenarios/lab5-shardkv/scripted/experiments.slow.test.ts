@@ -19,7 +19,7 @@ import {
 } from '../../../shardkv/index.ts';
 import { closedGroup } from '../../../shardkv/testing/closed-group.ts';
 import { packs } from '../../catalogue.ts';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
 import { withCtrlerPort, withCtrlerRule, withGroup } from '../bugs/parts.ts';
 import { type BrokenCase, findDiscrepancies, withTitles } from '../../testing/broken-code.ts';
 import { expectPass, results } from '../../testing/passing.ts';

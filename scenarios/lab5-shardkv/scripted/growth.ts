@@ -1,4 +1,4 @@
-import { expectBoundedGrowth, randomText } from '../../../framework/harness/workload/growth.ts';
+import { expectBoundedGrowth, randomText } from '../../../framework/authoring/workload/growth.ts';
 import { moved, ownerOf, shardOf, type Gid } from '../../../shardkv/index.ts';
 import { FIRST_GID } from '../cluster.ts';
 import { addGroup, keys, ScriptedClient, ScriptedCtrler } from '../scripted.ts';

@@ -5,7 +5,7 @@
  * messages. During each stop, clients use the shard, and the old or the new group may suffer a
  * fault. The scenario does not depend on the names of messages or on which node sends the shard.
  */
-import { FaultSwitch } from '../../../framework/harness/workload/fault-switch.ts';
+import { FaultSwitch } from '../../../framework/authoring/workload/fault-switch.ts';
 import {
   type Gid,
   joined,

@@ -1,4 +1,4 @@
-import { outlastOutage } from '../../../framework/harness/workload/outage.ts';
+import { outlastOutage } from '../../../framework/authoring/workload/outage.ts';
 import { begin, type ScriptedTest } from '../scripted.ts';
 
 export const longOutage: ScriptedTest = {

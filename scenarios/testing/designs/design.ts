@@ -1,4 +1,4 @@
-import type { Implementation } from '../../../framework/harness/define/implementation.ts';
+import type { Implementation } from '../../../framework/definitions/define/implementation.ts';
 import type { Change } from '../../source-changes.ts';
 import { loadChanged } from '../node-changed-example.ts';
 

@@ -1,6 +1,6 @@
 /** The wrong solutions. scenarios/wrong-solutions.slow.test.ts runs every row. */
 import { gradedTests, type GradedTest } from '../../../tools/grade/grading.ts';
-import { ours, type Implementation } from '../../../framework/harness/define/implementation.ts';
+import { ours, type Implementation } from '../../../framework/definitions/define/implementation.ts';
 import { registry } from '../caught.ts';
 import { loadBug, loadChanged } from '../node-changed-example.ts';
 import { knownBugs, ONLY_ADVICE } from './known-bugs.ts';

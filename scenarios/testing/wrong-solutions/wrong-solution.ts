@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../framework/harness/define/plan.ts';
+import type { JsonObject } from '../../../framework/definitions/define/plan.ts';
 import type { Change } from '../../source-changes.ts';
 
 /** How a default grade finds a wrong solution. */

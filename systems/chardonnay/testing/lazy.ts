@@ -2,7 +2,7 @@
  * A fake without locks, versions or epochs. One range's log executes whole transactions, and a
  * snapshot is an ordinary read that is labelled with the previous epoch.
  */
-import { FIRST_BALANCE } from '../../../framework/harness/index.ts';
+import { FIRST_BALANCE } from '../../../framework/authoring/index.ts';
 import { JsonMachine } from '../../parts/json-machine.ts';
 import { GroupCaller } from '../../parts/retry.ts';
 import { serveMachine } from '../../parts/service.ts';

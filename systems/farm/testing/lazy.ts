@@ -1,5 +1,5 @@
 /** A fake that uses no region: the coordinator on machine s0 keeps all balances in a map. */
-import { FIRST_BALANCE } from '../../../framework/harness/index.ts';
+import { FIRST_BALANCE } from '../../../framework/authoring/index.ts';
 import type { TransactRequest } from '../contract.ts';
 import type { FarmLayers } from '../reference.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defineScenario } from '../../../framework/harness/index.ts';
+import { defineScenario } from '../../../framework/authoring/index.ts';
 import type { FaultAction } from '../../../sim/index.ts';
 import { runScenario } from '../../../tools/testing/index.ts';
 import { runFor } from '../../testing/run-for.ts';

@@ -3,7 +3,7 @@ import {
   type Lesson,
   type RunSpec,
   multipleChoice,
-} from '../../../framework/harness/index.ts';
+} from '../../../framework/authoring/index.ts';
 
 const PANEL = 'Replicas of the file';
 

@@ -8,7 +8,7 @@ import {
   type Hint,
   type HistoryLine,
   recordsAreUnique,
-} from '../../../framework/harness/index.ts';
+} from '../../../framework/authoring/index.ts';
 import { hdfsLayers } from '../reference.ts';
 import { appendsOnly, type GfsScenario } from '../scenarios.ts';
 import { HARD_LIMIT, rackOf } from './name-node.ts';

@@ -1,7 +1,7 @@
 /** Plants bugs, and measures how often the report that `run` prints shows the faulty line. */
 import { resolve } from 'node:path';
-import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
-import { groupBy } from '../../../framework/harness/group-by.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
 import { medianBy, withTempFolder } from '../measure.ts';
 import type { Cell, Table } from '../table.ts';
 import type { Bug, Program } from './bugs.ts';

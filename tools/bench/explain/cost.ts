@@ -1,10 +1,10 @@
 /** Measures what the explanation of a failure adds to a run of the user's code. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
 import { explain } from '../../../framework/explain/code/explain.ts';
-import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
-import { Target } from '../../../framework/harness/load/node-target.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
+import { Target } from '../../../framework/loader/load/node-target.ts';
 import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
 import { Trace } from '../../../sim/index.ts';
 import { callInChild, medianBy, time, withTempFolder } from '../measure.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { withTempFolder } from '../measure.ts';
 import { PROGRAMS } from './causes.ts';
 import { withHarmlessChanges, withOriginalName } from './harmless.ts';

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { copyPath } from '../../../framework/harness/files/node-copy.ts';
-import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
+import { copyPath } from '../../../framework/common/node-copy.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { plant, type Bug, type Program } from './bugs.ts';
 
 export interface PlantedRun {

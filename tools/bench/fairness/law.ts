@@ -2,18 +2,18 @@
  * The law of fair verdicts: with the reference implementation, an experiment passes, is refused
  * before it runs, or names an assumption that it breaks and on which the failed check depends.
  */
-import { ParamsError } from '../../../framework/harness/define/params.ts';
-import type { Plan } from '../../../framework/harness/define/plan.ts';
-import { worldChoicesOf } from '../../../framework/harness/define/world-choices.ts';
+import { ParamsError } from '../../../framework/definitions/define/params.ts';
+import type { Plan } from '../../../framework/definitions/define/plan.ts';
+import { worldChoicesOf } from '../../../framework/definitions/define/world-choices.ts';
 import {
   parseExperiment,
   settingWords,
   type Settings,
 } from '../../../framework/harness/experiment/settings.ts';
-import { INTERNAL_ERROR } from '../../../framework/harness/judge/check-class.ts';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
-import { UserCodeError } from '../../../framework/harness/judge/user-code-error.ts';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
+import { INTERNAL_ERROR } from '../../../framework/definitions/define/check-class.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
+import { UserCodeError } from '../../../framework/common/user-code-error.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
 import { makePlan, type PlanOverrides } from '../../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { runPlan } from '../../../framework/harness/run/run-plan.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';
-import type { Layers } from '../../../framework/harness/define/scenario.ts';
-import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
+import type { Layers } from '../../../framework/definitions/define/scenario.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { withChanges } from '../../../scenarios/source-changes.ts';
 import { instrument, type Mutant } from './instrument.ts';
 import type { Subject } from './subjects.ts';

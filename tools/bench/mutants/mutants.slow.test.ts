@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
-import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { MutantTester } from './mutant-tester.ts';
 import { instrument, type Mutant } from './instrument.ts';
-import { rules } from './subjects.ts';
+import { rules, systems } from './subjects.ts';
 import { survivors } from './survivors.ts';
 
 /** Returns the outcome of each mutant of a script that must return `expected`. */
@@ -53,4 +53,13 @@ test('each entry in survivors.ts matches exactly one mutant of the current rules
   const explained = mutants.map(({ name }) => name).filter((name) => survivors.has(name));
 
   expect(explained.toSorted()).toEqual([...survivors.keys()].toSorted());
+});
+
+test("a system's protocol files leave out those that test it", () => {
+  const files = Object.values(systems).flatMap((system) => system.files);
+  const tests = (file: string): boolean =>
+    /from '[./]*framework/.test(readFileSync(packageFile(file), 'utf8'));
+
+  expect(files).toContain('systems/chain-replication/chain.ts');
+  expect(files.filter(tests)).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { BATCHED_DESIGN } from '../../../scenarios/lab3-raft/log-shapes/batched-raft.ts';
 import type { Change } from '../../../scenarios/source-changes.ts';
 
@@ -56,7 +56,7 @@ const NOT_PROTOCOL = /^(contract|reference|admission|liar|lying-.*)\.ts$/;
 
 /**
  * Returns a system's protocol files: those in its folder that `reference.ts` imports, directly or
- * indirectly, and that do not use the harness.
+ * indirectly, and that do not import from `framework/`.
  */
 function protocolFiles(system: string): string[] {
   const textOf = (file: string): string =>
@@ -68,7 +68,7 @@ function protocolFiles(system: string): string[] {
     }
   }
   return [...reached]
-    .filter((file) => !NOT_PROTOCOL.test(file) && !textOf(file).includes('/harness/'))
+    .filter((file) => !NOT_PROTOCOL.test(file) && !textOf(file).includes('/framework/'))
     .toSorted()
     .map((file) => `systems/${system}/${file}`);
 }

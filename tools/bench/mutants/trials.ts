@@ -2,11 +2,11 @@
  * Lists the runs that `faultlab grade` would execute. This file is bundled together with the code
  * that contains the mutants.
  */
-import type { Json } from '../../../framework/harness/define/plan.ts';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
-import type { Layers } from '../../../framework/harness/define/scenario.ts';
+import type { Json } from '../../../framework/definitions/define/plan.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
+import type { Layers } from '../../../framework/definitions/define/scenario.ts';
 import { gradedTests, layersOf, type GradedTest } from '../../grade/grading.ts';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import { makePlan, type PlanOverrides } from '../../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { runPlan } from '../../../framework/harness/run/run-plan.ts';

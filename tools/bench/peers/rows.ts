@@ -7,7 +7,7 @@ import { calls, messages, timers } from '../kernel.ts';
 import { cpuNs, type Workload } from '../measure.ts';
 import { generatedHistory, type History, publicHistories } from './histories.ts';
 import { buildChecker, buildHeap, buildSimulators, built, MissingPeer } from './toolchains.ts';
-import { sum } from '../../../framework/harness/sum.ts';
+import { sum } from '../../../framework/common/sum.ts';
 
 /** One workload that runs on both Faultlab and a comparable tool, such as MadSim or Porcupine. */
 export interface Row {

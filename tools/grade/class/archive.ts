@@ -3,7 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { crc32, gunzipSync } from 'node:zlib';
 import { unpackTar } from 'modern-tar';
 import { fromBufferPromise, getFileNameLowLevel } from 'yauzl';
-import { FileError } from '../../../framework/harness/files/file-error.ts';
+import { FileError } from '../../../framework/common/file-error.ts';
 
 /** A file, folder or link in an archive, as its header describes it. */
 export interface Entry {

@@ -1,5 +1,5 @@
 import { unjudged, unloadable, type Grade } from '../grade-rows.ts';
-import { isUsage } from '../../../framework/harness/judge/usage-error.ts';
+import { isUsage } from '../../../framework/common/usage-error.ts';
 import { grade } from '../solution/grade-file.ts';
 import type { GradeHost, GradeJob, GradeListener } from '../solution/job.ts';
 import { findSolution } from './submissions.ts';

@@ -3,12 +3,12 @@ import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from 'node
 import { basename, isAbsolute, join, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
-import { VERSION } from '../../../framework/harness/define/version.ts';
+import { VERSION } from '../../../framework/common/version.ts';
 import type { Grade, GradeRow } from '../grade-rows.ts';
 import { trySaving } from '../../../framework/report/store/node-file-errors.ts';
 import { OUTPUT } from '../../../framework/report/store/node-output-folder.ts';
 import { isBeside } from './unpack.ts';
-import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../../framework/common/node-write-file.ts';
 
 /** Returns the folder for a submission's report, unpacked code and saved runs. */
 export function keptFolder(name: string, root: string = OUTPUT): string {

@@ -2,15 +2,15 @@ import { readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { isGoModule } from '../../../framework/go/wasm/node-loader.ts';
 import { findRoots } from '../../../framework/go/build/node-module.ts';
-import { FileError } from '../../../framework/harness/files/file-error.ts';
-import { ANY_NAME } from '../../../framework/harness/user-code/declared-exports.ts';
+import { FileError } from '../../../framework/common/file-error.ts';
+import { ANY_NAME } from '../../../framework/loader/user-code/declared-exports.ts';
 import { isBeside } from './unpack.ts';
-import { declaredSolution } from '../../../framework/harness/user-code/node-project.ts';
+import { declaredSolution } from '../../../framework/loader/user-code/node-project.ts';
 import {
   exportsBelow,
   filesBelow,
-} from '../../../framework/harness/user-code/node-source-folder.ts';
-import { oneOfLayers } from '../../../framework/harness/user-code/layer-files.ts';
+} from '../../../framework/loader/user-code/node-source-folder.ts';
+import { oneOfLayers } from '../../../framework/loader/user-code/layer-files.ts';
 
 /** The maximum depth of nested folders that is searched. */
 const MAX_DEPTH = 8;

@@ -2,7 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { isGoModule } from '../../../framework/go/wasm/node-loader.ts';
-import { isFolder } from '../../../framework/harness/user-code/node-source-folder.ts';
+import { isFolder } from '../../../framework/loader/user-code/node-source-folder.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
 import type { GradeJob } from '../solution/job.ts';
 import { keptFolder } from './kept.ts';

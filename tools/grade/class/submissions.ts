@@ -1,9 +1,9 @@
 import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isGoModule } from '../../../framework/go/wasm/node-loader.ts';
-import { FileError } from '../../../framework/harness/files/file-error.ts';
-import { unreadable } from '../../../framework/harness/files/node-read-text.ts';
-import { filesBelow, isFolder } from '../../../framework/harness/user-code/node-source-folder.ts';
+import { FileError } from '../../../framework/common/file-error.ts';
+import { unreadable } from '../../../framework/common/node-read-text.ts';
+import { filesBelow, isFolder } from '../../../framework/loader/user-code/node-source-folder.ts';
 import { hasArchiveMagic } from './archive.ts';
 import { keptFolder } from './kept.ts';
 import { NoSolution, only, solutionIn } from './solution.ts';

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { FileError } from '../../../framework/harness/files/file-error.ts';
+import { FileError } from '../../../framework/common/file-error.ts';
 import { prepareFolder } from '../../../framework/report/store/node-output-folder.ts';
 import { entriesOf, type Entry } from './archive.ts';
 

@@ -13,9 +13,9 @@ import {
   seedCount,
   seedsIn,
   type SeedRange,
-} from '../../../framework/harness/define/seed-range.ts';
+} from '../../../framework/definitions/define/seed-range.ts';
 import type { GradedTest } from '../grading.ts';
-import { availableCores } from '../../../framework/harness/workers/node-cores.ts';
+import { availableCores } from '../../../framework/loader/workers/node-cores.ts';
 import type { GradeRow } from '../grade-rows.ts';
 import { noRuns, type GradeFailure, type Outcome, type SeedTally } from '../outcome.ts';
 import { failedRun, FailureRecorder, isUnsuccessful, ONLY_IF_PACED } from './failure-report.ts';

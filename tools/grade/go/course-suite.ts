@@ -1,7 +1,7 @@
 import { editionName } from '../../../framework/go/build/edition.ts';
 import { findModule, type LabModule } from '../../../framework/go/build/node-module.ts';
 import { readTestSuite, type TestSuite } from '../../../framework/go/course/node-test-suite.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 
 /**
  * Reads a module's tests, or the clean tests in the folder that `--tests` names.

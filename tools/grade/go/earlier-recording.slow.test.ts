@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { NO_RECORDING } from '../../../framework/harness/record/recording.ts';
+import { NO_RECORDING } from '../../../framework/definitions/recording/recording.ts';
 import { withKinds } from './earlier-recording.ts';
 
 test('a recording of version 0.6.0 gets the fields and the kinds of its values', () => {

@@ -8,7 +8,7 @@ import type {
   Recording,
   ValueKind,
   Write,
-} from '../../../framework/harness/record/recording.ts';
+} from '../../../framework/definitions/recording/recording.ts';
 
 const KINDS: readonly (readonly [RegExp, ValueKind])[] = [
   [/^"[[{]|^\[[1-9]\d* bytes/, 'encoded'],

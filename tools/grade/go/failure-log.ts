@@ -15,7 +15,7 @@ import type { LogLine, Outline } from '../../../framework/go/course/trace/node-o
 import type { RunTracer } from '../../../framework/go/course/trace/node-trace-run.ts';
 import { SAME_EVENT_US } from '../../../framework/go/course/trace/trace-builder.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
-import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../../framework/common/node-write-file.ts';
 import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import { describeThrown, Trace } from '../../../sim/index.ts';
 import { DETAIL_INDENT, DETAIL_WIDTH, wrapDetail } from './detail-lines.ts';

@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import path from 'node:path';
-import { copyPath } from '../../../framework/harness/files/node-copy.ts';
+import { copyPath } from '../../../framework/common/node-copy.ts';
 import {
   describeBlocked,
   explainOutcome,
@@ -26,7 +26,7 @@ import {
   type TracedRun,
 } from '../../../framework/go/course/trace/node-trace-run.ts';
 import { describeViolation, mostSerious } from '../../../framework/go/course/trace/wrong-step.ts';
-import { signatureOf } from '../../../framework/harness/judge/verdict.ts';
+import { signatureOf } from '../../../framework/definitions/define/verdict.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
 import {
@@ -39,7 +39,7 @@ import { adviceLines } from '../../../framework/report/text/run.ts';
 import { describeThrown } from '../../../sim/index.ts';
 import { diagnoseRaftStall } from '../../../scenarios/lab3-raft/diagnosis/stall.ts';
 import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';
-import { isUsage } from '../../../framework/harness/judge/usage-error.ts';
+import { isUsage } from '../../../framework/common/usage-error.ts';
 import {
   explainRecorded,
   plainLines,

@@ -1,10 +1,10 @@
 /** The rules by which Faultlab's scenarios grade a solution in Go. */
-import { isAsExpected, type RunResult } from '../../../framework/harness/judge/result.ts';
-import type { ErrorDetails } from '../../../framework/harness/workers/node-protocol.ts';
-import { WorkersClosed } from '../../../framework/harness/workers/node-workers.ts';
+import { isAsExpected, type RunResult } from '../../../framework/definitions/judge/result.ts';
+import type { ErrorDetails } from '../../../framework/loader/workers/node-protocol.ts';
+import { WorkersClosed } from '../../../framework/loader/workers/node-workers.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
 import { runFolder, writeRun } from '../../../framework/report/store/node-output-folder.ts';
-import { isSameFailure } from '../../../framework/harness/judge/failure-key.ts';
+import { isSameFailure } from '../../../framework/definitions/judge/failure-key.ts';
 import {
   explanationOf,
   plainLines,

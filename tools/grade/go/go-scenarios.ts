@@ -1,7 +1,7 @@
 /** Adapts Faultlab's scenarios to a Go solution and its edition. */
 import { labNumberIn, type Edition } from '../../../framework/go/build/edition.ts';
-import type { Pack } from '../../../framework/harness/pack/pack.ts';
-import { rowName, type TestRow } from '../../../framework/harness/pack/test-table.ts';
+import type { Pack } from '../../../framework/pack/pack.ts';
+import { rowName, type TestRow } from '../../../framework/pack/test-table.ts';
 import type { GradedTest } from '../grading.ts';
 
 /** Selects the tests that apply to a Go solution of an edition, with the settings that Go needs. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readableLine } from '../../../framework/harness/record/printed-line.ts';
+import { readableLine } from '../../../framework/definitions/recording/printed-line.ts';
 import { LogExcerpt } from './log-excerpt.ts';
 
 function excerptOf(lines: string[][], maxLines: number, stallUs?: number): string[] {

@@ -2,7 +2,7 @@
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { LogLine } from '../../../framework/go/course/trace/node-outline.ts';
-import { FileError } from '../../../framework/harness/files/file-error.ts';
+import { FileError } from '../../../framework/common/file-error.ts';
 import { NO_EVENT } from '../../../framework/report/text/gutter.ts';
 import { tracePage, type TracePageOptions } from '../../../framework/report/text/trace.ts';
 import type { TraceRecord } from '../../../sim/index.ts';

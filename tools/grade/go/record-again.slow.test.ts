@@ -7,7 +7,7 @@ import { readTestSuite } from '../../../framework/go/course/node-test-suite.ts';
 import { RunTracer } from '../../../framework/go/course/trace/node-trace-run.ts';
 import { edited, hasGo, tracedModule } from '../../../framework/go/testing/node-solutions.ts';
 import { temporaryFolder } from '../../../framework/go/testing/node-temporary.ts';
-import type { Recording } from '../../../framework/harness/record/recording.ts';
+import type { Recording } from '../../../framework/definitions/recording/recording.ts';
 import { eventLines } from '../../../framework/report/text/event.ts';
 import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';
 import { Streams, Trace } from '../../../sim/index.ts';

@@ -6,21 +6,24 @@ import { pairRepliesByNumber } from '../../../framework/explain/trace/earlier-re
 import type { SeedOutcome } from '../../../framework/go/course/node-test-runner.ts';
 import type { CourseTest } from '../../../framework/go/course/node-test-suite.ts';
 import type { TracedRun } from '../../../framework/go/course/trace/node-trace-run.ts';
-import type { View } from '../../../framework/harness/pack/view.ts';
-import { NO_RECORDING, type Recording } from '../../../framework/harness/record/recording.ts';
-import { parseJson, validate } from '../../../framework/harness/files/json-file.ts';
-import { readText } from '../../../framework/harness/files/node-read-text.ts';
-import { parseTrace } from '../../../framework/harness/files/trace-file.ts';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import type { View } from '../../../framework/pack/view.ts';
+import {
+  NO_RECORDING,
+  type Recording,
+} from '../../../framework/definitions/recording/recording.ts';
+import { parseJson, validate } from '../../../framework/definitions/files/json-file.ts';
+import { readText } from '../../../framework/common/node-read-text.ts';
+import { parseTrace } from '../../../framework/definitions/files/trace-file.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { withKinds } from './earlier-recording.ts';
 import { LOG_FILE } from './log-file.ts';
 import { RAFT_NAMES } from '../../../raft/checking/rpc-names.ts';
-import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../../framework/common/node-write-file.ts';
 import { trySaving } from '../../../framework/report/store/node-file-errors.ts';
 import { prepareFolder, writeTrace } from '../../../framework/report/store/node-output-folder.ts';
 import { Trace } from '../../../sim/index.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { hashSources } from '../../../framework/go/build/node-build-inputs.ts';
 import { findModule, findRoots, type LabModule } from '../../../framework/go/build/node-module.ts';
 

@@ -1,8 +1,8 @@
-import type { CourseCatch } from '../../../framework/harness/pack/pack.ts';
-import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import type { CourseCatch } from '../../../framework/pack/pack.ts';
+import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { median } from '../../../framework/harness/sweep/summary.ts';
-import { sum } from '../../../framework/harness/sum.ts';
-import { largestGroups } from '../../../framework/harness/group-by.ts';
+import { sum } from '../../../framework/common/sum.ts';
+import { largestGroups } from '../../../framework/common/group-by.ts';
 
 /** The result of searching one range of seeds for a seed that catches a bug. */
 export interface SeedSearch {

@@ -1,5 +1,8 @@
 import pc from 'picocolors';
-import { titleOfCheck, type CheckTitles } from '../../../framework/harness/judge/check-titles.ts';
+import {
+  titleOfCheck,
+  type CheckTitles,
+} from '../../../framework/definitions/define/check-titles.ts';
 import { seconds, wrap } from '../../../framework/report/text/run.ts';
 import type { Kill, MatrixRow, MatrixSummary, OfficialKill, Share } from './kill-matrix.ts';
 import { courseText, seedCountText, officialText, viewText } from './words.ts';

@@ -1,4 +1,4 @@
-import type { CourseCatch } from '../../../framework/harness/pack/pack.ts';
+import type { CourseCatch } from '../../../framework/pack/pack.ts';
 import type { OfficialKill } from './kill-matrix.ts';
 
 /** Formats a seed count. Null means that more than `maxSeeds` are needed. */

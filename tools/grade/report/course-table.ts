@@ -1,6 +1,6 @@
 /** Formats the progress through the course, with one line per lab. */
 import pc from 'picocolors';
-import type { Pack } from '../../../framework/harness/pack/pack.ts';
+import type { Pack } from '../../../framework/pack/pack.ts';
 import type { CourseProgress, CourseStep, PartProgress } from '../course-progress.ts';
 
 export function courseTable(packs: readonly Pack[], progress: CourseProgress): string[] {

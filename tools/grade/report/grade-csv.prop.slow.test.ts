@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { gradesCsv } from './grade-csv.ts';
 import { gradeOf } from '../score.ts';
 import { unjudged, unloadable, type Grade } from '../grade-rows.ts';
-import { VERSION } from '../../../framework/harness/define/version.ts';
+import { VERSION } from '../../../framework/common/version.ts';
 
 /** Returns an empty grade with the given fields overridden. */
 function gradeWith(parts: Partial<Grade>): Grade {

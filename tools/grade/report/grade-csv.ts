@@ -1,6 +1,6 @@
 import { type Grade, officialScore } from '../grade-rows.ts';
 import { capTexts, unearnedTexts } from './authorship.ts';
-import { VERSION } from '../../../framework/harness/define/version.ts';
+import { VERSION } from '../../../framework/common/version.ts';
 import { failureLine } from '../../../framework/report/failed-check.ts';
 import { asName, csvText } from '../../../framework/report/export/csv.ts';
 

@@ -1,7 +1,7 @@
 import pc from 'picocolors';
-import { seedCount, type SeedRange } from '../../../framework/harness/define/seed-range.ts';
+import { seedCount, type SeedRange } from '../../../framework/definitions/define/seed-range.ts';
 import type { GradedTest } from '../grading.ts';
-import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { failureLine, failureName, failureTitle } from '../../../framework/report/failed-check.ts';
 import { cleanRunsText } from './clean-runs.ts';
 import { kindKeyOf } from '../failure-kinds.ts';

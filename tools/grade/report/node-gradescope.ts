@@ -5,7 +5,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { EVENTS_PART } from '../coverage.ts';
 import { counts, type Grade, type GradeRow } from '../grade-rows.ts';
-import { shortenMiddle } from '../../../framework/harness/shorten.ts';
+import { shortenMiddle } from '../../../framework/common/shorten.ts';
 import { gradeCases } from './test-cases.ts';
 import { failureLines } from './failures.ts';
 

@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import type { CourseFigure } from '../../../framework/harness/pack/pack.ts';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
-import { defineScenario } from '../../../framework/harness/define/scenario.ts';
+import type { CourseFigure } from '../../../framework/pack/pack.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
+import { defineScenario } from '../../../framework/definitions/define/scenario.ts';
 import type { SuiteTest } from '../suite.ts';
 import { besideStricter, suiteRow, summariseSuite, type SuiteRow } from '../suite-rows.ts';
 import { summarise } from '../../../framework/harness/sweep/tally.ts';

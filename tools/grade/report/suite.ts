@@ -1,6 +1,6 @@
 import pc from 'picocolors';
-import type { CourseFigure } from '../../../framework/harness/pack/pack.ts';
-import type { SeedRange } from '../../../framework/harness/define/seed-range.ts';
+import type { CourseFigure } from '../../../framework/pack/pack.ts';
+import type { SeedRange } from '../../../framework/definitions/define/seed-range.ts';
 import { failureLine } from '../../../framework/report/failed-check.ts';
 import {
   suiteTotal,

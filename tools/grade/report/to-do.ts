@@ -1,6 +1,6 @@
 import type { CourseStep } from '../course-progress.ts';
 import { placeIn, unwrittenPart } from '../outcome.ts';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 
 /** Says in one sentence what is missing for a test of a part that the student has not finished. */
 export function toDoText({ test, stub }: CourseStep, result: RunResult): string {

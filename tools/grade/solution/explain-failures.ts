@@ -2,14 +2,14 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { FailureKind } from '../grade-rows.ts';
 import { hintToShow } from '../grading.ts';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import { ESSENTIAL_ONLY } from '../../../framework/harness/run/run-checks.ts';
-import { SKIPPED_FAULTS } from '../../../framework/harness/workload/rpc-faults.ts';
+import { SKIPPED_FAULTS } from '../../../framework/authoring/workload/rpc-faults.ts';
 import { runFolder, writeRun } from '../../../framework/report/store/node-output-folder.ts';
 import { describeThrown } from '../../../sim/index.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import type { OpenTest } from '../run-test.ts';
-import { unlessClosed } from '../../../framework/harness/workers/node-workers.ts';
+import { unlessClosed } from '../../../framework/loader/workers/node-workers.ts';
 import { explanationOf } from '../../../framework/report/store/node-explained-failure.ts';
 import { smallerRun, type Shrinking } from '../../../framework/report/store/node-smaller-run.ts';
 import type { Job, JobReport } from '../../../framework/harness/job/job.ts';
@@ -20,7 +20,7 @@ import { runOptionsOf, type GradeHost, type GradeJob, type GradeListener } from 
 import { unwrittenPart } from '../outcome.ts';
 import type { Authorship } from '../authorship.ts';
 import { lowerLayerAdvice } from './lower-layers.ts';
-import { isUsage } from '../../../framework/harness/judge/usage-error.ts';
+import { isUsage } from '../../../framework/common/usage-error.ts';
 
 /** A longer run is saved without its trace, which `view` and `replay` compute from the plan. */
 const MAX_TRACED_EVENTS = 10_000;

@@ -1,4 +1,4 @@
-import { unlessClosed, WorkersClosed } from '../../../framework/harness/workers/node-workers.ts';
+import { unlessClosed, WorkersClosed } from '../../../framework/loader/workers/node-workers.ts';
 import {
   exitCodeOfSeeds,
   rowOf,
@@ -7,7 +7,7 @@ import {
   type Grade,
   type GradeRow,
 } from '../grade-rows.ts';
-import { isUsage } from '../../../framework/harness/judge/usage-error.ts';
+import { isUsage } from '../../../framework/common/usage-error.ts';
 import type { Outcome } from '../outcome.ts';
 import { gradeOf } from '../score.ts';
 import { runCourseStage } from '../go/course-stage.ts';

@@ -20,7 +20,7 @@ import {
 } from '../../../framework/go/build/node-module.ts';
 import { gradedTests, layersOf, solutionExports, type GradedTest } from '../grading.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
-import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { suiteOf } from '../go/course-suite.ts';
 import {
   currentPartName,
@@ -29,15 +29,15 @@ import {
   unportedTests,
 } from '../go/go-scenarios.ts';
 import { isAboutSolution, type GradeHost, type GradeJob } from './job.ts';
-import { inspectFolder } from '../../../framework/harness/user-code/layer-files.ts';
-import { isFolder, readFolder } from '../../../framework/harness/user-code/node-source-folder.ts';
+import { inspectFolder } from '../../../framework/loader/user-code/layer-files.ts';
+import { isFolder, readFolder } from '../../../framework/loader/user-code/node-source-folder.ts';
 import { withRaceStage } from '../go/race-stage.ts';
 import { testsOf, type CourseStage, type GradePlan, type ScenarioStage } from './stages.ts';
 import { authorshipOf } from '../authorship.ts';
 import { planTests } from '../plan.ts';
 import { markUnstarted, unstartedTests } from '../go/unstarted-packages.ts';
 import { neededStubs } from './unwritten-parts.ts';
-import type { CodeInfo } from '../../../framework/harness/user-code/code-info.ts';
+import type { CodeInfo } from '../../../framework/loader/user-code/code-info.ts';
 
 const PORTS = "Faultlab's ports of the course's tests";
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { hintOn } from '../grading.ts';
 import { labPacks } from '../../../scenarios/labs.ts';
 import { handoutFor } from './handout.ts';

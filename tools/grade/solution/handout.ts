@@ -1,8 +1,8 @@
 /** Finds the section of a handout that a student should read. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Hint, LabPart } from '../../../framework/harness/pack/pack.ts';
-import { isFolder } from '../../../framework/harness/user-code/node-source-folder.ts';
+import type { Hint, LabPart } from '../../../framework/pack/pack.ts';
+import { isFolder } from '../../../framework/loader/user-code/node-source-folder.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 
 export function labPart(part: string): LabPart | undefined {

@@ -1,14 +1,14 @@
-import type { ErrorDetails } from '../../../framework/harness/workers/node-protocol.ts';
-import type { SeedRange } from '../../../framework/harness/define/seed-range.ts';
+import type { ErrorDetails } from '../../../framework/loader/workers/node-protocol.ts';
+import type { SeedRange } from '../../../framework/definitions/define/seed-range.ts';
 import type { GradedTest } from '../grading.ts';
 import type { GradeFailure } from '../outcome.ts';
 import type { TestSelection } from '../plan.ts';
 import type { TestRun } from '../run-graded.ts';
 import type { GradeRow } from '../grade-rows.ts';
 import type { TestHost, TestOptions } from '../run-test.ts';
-import { isUsage } from '../../../framework/harness/judge/usage-error.ts';
+import { isUsage } from '../../../framework/common/usage-error.ts';
 import type { StoredFailure } from './stored-failures.ts';
-import type { CodeInfo } from '../../../framework/harness/user-code/code-info.ts';
+import type { CodeInfo } from '../../../framework/loader/user-code/code-info.ts';
 
 /** The inputs for grading one solution. */
 export interface GradeJob extends TestSelection {

@@ -1,5 +1,5 @@
 /** The decisions of a scenario stage that depend on the language of the solution. */
-import { isFolder } from '../../../framework/harness/user-code/node-source-folder.ts';
+import { isFolder } from '../../../framework/loader/user-code/node-source-folder.ts';
 import type { GradeRow } from '../grade-rows.ts';
 import type { GradedTest } from '../grading.ts';
 import type { SeedTally, Unrun } from '../outcome.ts';

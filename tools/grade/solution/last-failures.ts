@@ -9,7 +9,7 @@ import {
   isSeedRange,
   seedsIn,
   type SeedRange,
-} from '../../../framework/harness/define/seed-range.ts';
+} from '../../../framework/definitions/define/seed-range.ts';
 import { failedRun, type TestInvocation } from '../go/failure-report.ts';
 import type { Grade, GradeRow } from '../grade-rows.ts';
 import { readFailures, writeFailures, type StoredFailure } from './stored-failures.ts';

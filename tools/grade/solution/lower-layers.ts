@@ -1,8 +1,8 @@
 /** Helps to tell whether a failure comes from the graded lab, or from one on which it runs. */
 import { componentsIn, type Authorship } from '../authorship.ts';
 import { gradedTests, type GradedTest } from '../grading.ts';
-import { isAsExpected, type RunResult } from '../../../framework/harness/judge/result.ts';
-import { projectSolution } from '../../../framework/harness/user-code/node-project.ts';
+import { isAsExpected, type RunResult } from '../../../framework/definitions/judge/result.ts';
+import { projectSolution } from '../../../framework/loader/user-code/node-project.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import type { TestHost } from '../run-test.ts';

@@ -1,5 +1,5 @@
 /** Divides the time of a quick grade among Faultlab's additional scenarios. */
-import { availableCores } from '../../../framework/harness/workers/node-cores.ts';
+import { availableCores } from '../../../framework/loader/workers/node-cores.ts';
 
 /** The time for the additional scenarios of all labs together, in ms. */
 const TOTAL_MS = 60_000;

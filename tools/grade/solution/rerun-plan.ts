@@ -1,6 +1,6 @@
 /** Changes the plan of a grade according to the failures of the previous grade. */
 import type { GradedTest } from '../grading.ts';
-import { UserCodeError } from '../../../framework/harness/judge/user-code-error.ts';
+import { UserCodeError } from '../../../framework/common/user-code-error.ts';
 import type { GradeJob } from './job.ts';
 import { gradedTestOf, testsOf, type GradePlan, type Stage } from './stages.ts';
 import { NO_STORED_FAILURE } from './stored-failures.ts';

@@ -3,10 +3,10 @@ import {
   seedCount,
   type SeedRange,
   parseSeedRange,
-} from '../../../framework/harness/define/seed-range.ts';
+} from '../../../framework/definitions/define/seed-range.ts';
 import { weighted, type GradedTest } from '../grading.ts';
-import { groupBy } from '../../../framework/harness/group-by.ts';
-import { availableCores } from '../../../framework/harness/workers/node-cores.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
+import { availableCores } from '../../../framework/loader/workers/node-cores.ts';
 import type { GradeRow } from '../grade-rows.ts';
 import type { GradeJob } from './job.ts';
 import { MAX_FAILURES, TOO_MANY_FAILURES } from '../limits.ts';

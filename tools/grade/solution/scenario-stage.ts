@@ -1,10 +1,10 @@
 /** Grades with scenarios of the simulator: ports of the official tests, and additional ones. */
 import { availableParallelism, loadavg } from 'node:os';
 import { isGoCode } from '../../../framework/go/wasm/node-loader.ts';
-import { seedCount } from '../../../framework/harness/define/seed-range.ts';
-import { isAsExpected, type RunResult } from '../../../framework/harness/judge/result.ts';
-import { sum } from '../../../framework/harness/sum.ts';
-import { rampUp, type Ramp } from '../../../framework/harness/workers/node-ramp.ts';
+import { seedCount } from '../../../framework/definitions/define/seed-range.ts';
+import { isAsExpected, type RunResult } from '../../../framework/definitions/judge/result.ts';
+import { sum } from '../../../framework/common/sum.ts';
+import { rampUp, type Ramp } from '../../../framework/loader/workers/node-ramp.ts';
 import { counted } from '../../../framework/report/text/run.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { essentialFailure } from '../essential-checks.ts';
@@ -42,7 +42,7 @@ import { typeScriptLanguage, type Language } from './language.ts';
 import { policyFor, type FailedTest, type ScenarioPolicy } from './scenario-policy.ts';
 import type { ScenarioStage } from './stages.ts';
 import { Bail, isFailureCode } from '../../../framework/harness/sweep/bail.ts';
-import { exitCodeOf } from '../../../framework/harness/judge/exit-code.ts';
+import { exitCodeOf } from '../../../framework/definitions/judge/exit-code.ts';
 
 /** A longer run is repeated to check its determinism only if there is no shorter one. */
 const CHEAP_EVENTS = 3000;

@@ -1,6 +1,6 @@
-import { identityOf } from '../../../framework/harness/judge/result.ts';
+import { identityOf } from '../../../framework/definitions/judge/result.ts';
 import { runOptionsOf, type GradeHost, type GradeJob, type LastRun } from './job.ts';
-import type { CodeInfo } from '../../../framework/harness/user-code/code-info.ts';
+import type { CodeInfo } from '../../../framework/loader/user-code/code-info.ts';
 
 /** State that a solution shares between nodes or runs, which no single test can detect. */
 export interface SharedState {

@@ -3,7 +3,7 @@ import { TEST_PACKAGES } from '../../../framework/go/build/course-packages.ts';
 import type { CourseTest, TestSuite } from '../../../framework/go/course/node-test-suite.ts';
 import type { GradedTest } from '../grading.ts';
 import type { Authorship } from '../authorship.ts';
-import type { CodeInfo } from '../../../framework/harness/user-code/code-info.ts';
+import type { CodeInfo } from '../../../framework/loader/user-code/code-info.ts';
 
 /** Tests from the course's own test files, which run on the deterministic Go runtime. */
 export interface CourseStage {

@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { trySaving } from '../../../framework/report/store/node-file-errors.ts';
 import { OUTPUT, runFolder } from '../../../framework/report/store/node-output-folder.ts';
-import { writeFile } from '../../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../../framework/common/node-write-file.ts';
 
 /** A test or scenario, and a seed with which it has failed. */
 export interface StoredFailure {

@@ -1,11 +1,11 @@
 /** Finds the tests that need a part of a lab which still has a stub of the skeleton. */
-import { componentsOf } from '../../../framework/harness/define/lab-component.ts';
-import type { Pack } from '../../../framework/harness/pack/pack.ts';
-import { findStubs } from '../../../framework/harness/user-code/node-stubs.ts';
-import { userFile } from '../../../framework/harness/user-code/node-user-code.ts';
-import type { Stub } from '../../../framework/harness/user-code/stubs.ts';
+import { componentsOf } from '../../../framework/definitions/define/lab-component.ts';
+import type { Pack } from '../../../framework/pack/pack.ts';
+import { findStubs } from '../../../framework/loader/user-code/node-stubs.ts';
+import { userFile } from '../../../framework/loader/user-code/node-user-code.ts';
+import type { Stub } from '../../../framework/loader/user-code/stubs.ts';
 import { OPTIONAL_LAB, type GradedTest } from '../grading.ts';
-import type { CodeInfo } from '../../../framework/harness/user-code/code-info.ts';
+import type { CodeInfo } from '../../../framework/loader/user-code/code-info.ts';
 
 /**
  * Returns the first stub that each test needs: one of its own part, or of a part that it builds on.

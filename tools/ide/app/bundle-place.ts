@@ -1,5 +1,5 @@
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
-import type { Bundle } from '../../../framework/harness/user-code/compile.ts';
+import type { Bundle } from '../../../framework/loader/user-code/compile.ts';
 import { projectPath } from './paths.ts';
 import type { BundlePosition, Place } from './reports.ts';
 

@@ -1,5 +1,5 @@
-import * as core from '../../../framework/harness/core.ts';
-import type { UserModules } from '../../../framework/harness/user-code/compile.ts';
+import * as core from '../../../framework/authoring/core.ts';
+import type { UserModules } from '../../../framework/loader/user-code/compile.ts';
 import * as kvsrv from '../../../kvsrv/index.ts';
 import * as mapreduce from '../../../mapreduce/index.ts';
 import * as raft from '../../../raft/index.ts';

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
-import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { serveSite, type ServedSite } from '../../site/testing/node-serve.ts';
 // This module declares the value that `describePages` injects.
 import '../../viewer/testing/browser-setup.ts';

@@ -1,7 +1,7 @@
 import { toUs, toX, type TimeWindow } from '../time/time-window.ts';
 import type { Palette } from './palette.ts';
 import { AXIS_PX } from './time-axis.ts';
-import { partitionPoint } from '../../../framework/harness/lists.ts';
+import { partitionPoint } from '../../../framework/common/lists.ts';
 
 /** The context for drawing one frame of a diagram. */
 export interface Frame {

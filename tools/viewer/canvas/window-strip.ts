@@ -1,4 +1,4 @@
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { clamp, lengthOf, panned, toUs, toX, type TimeWindow } from '../time/time-window.ts';
 import { Palette } from './palette.ts';
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { FaultAction } from '../../../sim/index.ts';
 import { describeFault } from '../../../sim/faults/kinds.ts';
-import { clusterView } from '../../../framework/harness/pack/cluster-view.ts';
-import type { DataTable } from '../../../framework/harness/pack/panels.ts';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
-import { executeSpec } from '../../../framework/harness/live/execute-spec.ts';
-import type { RunSpec } from '../../../framework/harness/pack/run-spec.ts';
+import { clusterView } from '../../../framework/pack/cluster-view.ts';
+import type { DataTable } from '../../../framework/pack/panels.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
+import { executeSpec } from '../../../framework/loader/live/execute-spec.ts';
+import type { RunSpec } from '../../../framework/pack/run-spec.ts';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { clusterData } from '../../../framework/report/cluster/cluster-data.ts';
 import { PageFile } from '../../../framework/report/page/page-file.ts';

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
-import type { NodeLook } from '../../../framework/harness/pack/cluster-view.ts';
+import type { NodeLook } from '../../../framework/pack/cluster-view.ts';
 import type { ClusterNode } from '../../../framework/report/cluster/cluster-data.ts';
 import { useStore } from '../app/hooks.ts';
 import { drawnSidesOf, gatherSides, homeGroupsOf, sideIndexesOf } from './sides.ts';

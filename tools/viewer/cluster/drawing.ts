@@ -1,7 +1,7 @@
 /** Text, colour and event helpers for the cluster diagram and the state panels next to it. */
 import type { RefObject } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
-import type { Styled } from '../../../framework/harness/pack/panels.ts';
+import type { Styled } from '../../../framework/pack/panels.ts';
 import { hueOf } from '../model/colors.ts';
 import type { Box } from './layout.ts';
 

@@ -1,6 +1,6 @@
 /** Decides which nodes and messages to highlight for a tutorial lesson or for a failed check. */
-import { groupBy } from '../../../framework/harness/group-by.ts';
-import type { MessageHighlight } from '../../../framework/harness/pack/lesson.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
+import type { MessageHighlight } from '../../../framework/pack/lesson.ts';
 import type { VisibleMessage } from './message-marks.tsx';
 import type { DrawnMessage } from './messages.ts';
 import type { Ring } from './member-mark.tsx';

@@ -1,6 +1,6 @@
 /** Computes where the nodes of the cluster view are drawn. All lengths are in px. */
-import { groupBy } from '../../../framework/harness/group-by.ts';
-import type { Layout } from '../../../framework/harness/pack/cluster-view.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
+import type { Layout } from '../../../framework/pack/cluster-view.ts';
 
 export interface Point {
   readonly x: number;

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import type { NodeLook, NodeTimer } from '../../../framework/harness/pack/cluster-view.ts';
+import type { NodeLook, NodeTimer } from '../../../framework/pack/cluster-view.ts';
 import type { Status } from '../model/states.ts';
 import { buttonProps, fitted, styleClass, textWidth, wrapped } from './drawing.ts';
 import type { Box, Place, Point } from './layout.ts';

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { hasSource } from '../model/recorded-code.ts';
-import { groupBy } from '../../../framework/harness/group-by.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
 import { failureTitle } from '../../../framework/report/failed-check.ts';
 import { useStore, useValues } from '../app/hooks.ts';
 import type { Cause } from '../model/failure.ts';

@@ -1,5 +1,5 @@
 /** Generates the sentences that describe a run's events during playback ("What just happened"). */
-import { groupBy } from '../../../framework/harness/group-by.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
 import { wipedBy } from '../../../framework/explain/timeline/faults.ts';
 import { isForcedTimeout, lossText, OUTAGES } from '../model/fault-text.ts';
 import { roundNumbers, type Operation } from '../model/operations.ts';

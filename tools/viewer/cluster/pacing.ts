@@ -1,4 +1,4 @@
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import type { RunData } from '../model/run-data.ts';
 import type { DrawnMessage } from './messages.ts';
 import type { Note } from './narration.ts';

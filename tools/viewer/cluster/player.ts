@@ -1,4 +1,4 @@
-import type { Highlight } from '../../../framework/harness/pack/lesson.ts';
+import type { Highlight } from '../../../framework/pack/lesson.ts';
 import { Store } from '../app/store.ts';
 import { withNames } from '../model/display-names.ts';
 import type { RunModel } from '../model/run-model.ts';

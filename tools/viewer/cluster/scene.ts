@@ -1,10 +1,10 @@
-import type { MessageMove } from '../../../framework/harness/pack/moves.ts';
+import type { MessageMove } from '../../../framework/pack/moves.ts';
 import type {
   ClusterData,
   ClusterNode,
   Track,
 } from '../../../framework/report/cluster/cluster-data.ts';
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { cutsOf, type Cut } from '../../../framework/report/trace/cuts.ts';
 import type { RunModel } from '../model/run-model.ts';
 import type { Status } from '../model/states.ts';

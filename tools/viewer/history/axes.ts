@@ -1,4 +1,4 @@
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { buildTimeline } from '../../../porcupine-ts/history/timeline.ts';
 import type { Axis } from '../time/axis.ts';
 import { clockText } from '../time/clock-text.ts';

@@ -1,4 +1,4 @@
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { drawBar, drawSelected, type BarLook } from '../canvas/bar.ts';
 import { fitted, xOf } from '../canvas/frame.ts';
 import type { HistoryRow } from './history-rows.ts';

@@ -1,4 +1,4 @@
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { xOf } from '../canvas/frame.ts';
 import type { HistoryRow } from './history-rows.ts';
 import { barsIn, type Scene } from './scene.ts';

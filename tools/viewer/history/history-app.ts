@@ -1,4 +1,4 @@
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { App, FIRST_STATE, type AppState, type Head } from '../app/app.ts';
 import { Store } from '../app/store.ts';
 import { around, within, type TimeWindow } from '../time/time-window.ts';

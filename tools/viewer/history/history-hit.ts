@@ -1,4 +1,4 @@
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { rowAt, usAt, xOf } from '../canvas/frame.ts';
 import { boxOf } from './draw-remarks.ts';
 import { type HistoryRow, type Remark } from './history-rows.ts';

@@ -1,5 +1,5 @@
-import { groupBy } from '../../../framework/harness/group-by.ts';
-import { byName } from '../../../framework/harness/lists.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
+import { byName } from '../../../framework/common/lists.ts';
 import type { Annotation } from '../../../porcupine-ts/index.ts';
 import { stacked, type PlacedRow } from '../canvas/frame.ts';
 import { tracksOf } from '../model/operations.ts';

@@ -1,4 +1,4 @@
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { topOf, type Frame } from '../canvas/frame.ts';
 import type { HistoryApp, HistoryState, Shown } from './history-app.ts';
 import type { HistoryData } from './history-data.ts';

@@ -1,14 +1,14 @@
 /** The web worker that checks a pasted history, so that the page stays responsive. */
 import { formatOf, models, transactionModels } from '../../../porcupine-ts/index.ts';
-import { checkHistory, levelsOf } from '../../../framework/harness/judge/check-history.ts';
+import { checkHistory, levelsOf } from '../../../framework/definitions/judge/check-history.ts';
 import {
   duplicateWarnings,
   checkerWarnings,
-} from '../../../framework/harness/judge/history-messages.ts';
-import { defaultModelName } from '../../../framework/harness/judge/model-of-format.ts';
+} from '../../../framework/definitions/judge/history-messages.ts';
+import { defaultModelName } from '../../../framework/definitions/judge/model-of-format.ts';
 import { judgedPage } from '../../../framework/report/page/judged-page.ts';
-import { savedReading, withPending } from '../../../framework/harness/judge/run-reading.ts';
-import { readHistoryFile } from '../../../framework/harness/judge/read-history-file.ts';
+import { savedReading, withPending } from '../../../framework/definitions/judge/run-reading.ts';
+import { readHistoryFile } from '../../../framework/definitions/judge/read-history-file.ts';
 import { openRecorded } from '../../../porcupine-ts/formats/recorded/recorded-file.ts';
 
 /** The worker's reply: the encoded page of the history, or the error that prevented the check. */

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import type { Move } from '../../../framework/harness/pack/moves.ts';
+import type { Move } from '../../../framework/pack/moves.ts';
 import { useStore, useValues } from '../app/hooks.ts';
 import { AXIS_PX } from '../canvas/time-axis.ts';
 import type { Session } from '../play/session.ts';

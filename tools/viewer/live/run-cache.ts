@@ -1,4 +1,4 @@
-import type { RunSpec } from '../../../framework/harness/pack/run-spec.ts';
+import type { RunSpec } from '../../../framework/pack/run-spec.ts';
 import type { ErrorReply, RunReply } from '../../../framework/report/live/protocol.ts';
 import type { Runner } from './runner.ts';
 

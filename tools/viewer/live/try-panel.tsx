@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import type { FaultAction } from '../../../sim/index.ts';
-import { MAX_MOVE_AT_MS } from '../../../framework/harness/pack/moves.ts';
+import { MAX_MOVE_AT_MS } from '../../../framework/pack/moves.ts';
 import { useStore } from '../app/hooks.ts';
 import type { Session } from '../play/session.ts';
 import { withFaultTimes, type Times } from '../play/reschedule.ts';

@@ -1,7 +1,7 @@
 /** The web worker that runs simulations. The build pairs it with the code of one system. */
 import './no-eval.ts';
-import type { Pack } from '../../../framework/harness/pack/pack.ts';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
+import type { Pack } from '../../../framework/pack/pack.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
 import type { Platform } from '../../../framework/harness/job/job.ts';
 import { handleRequest } from '../../../framework/report/live/handle-request.ts';
 import type { WorkerRequest } from '../../../framework/report/live/protocol.ts';

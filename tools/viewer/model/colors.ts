@@ -1,5 +1,5 @@
 /** The colour scheme that the cluster view and the timeline share. */
-import type { ColorKey } from '../../../framework/harness/pack/panels.ts';
+import type { ColorKey } from '../../../framework/pack/panels.ts';
 
 /** The number of hues in the palette, without grey. */
 const HUES = 7;

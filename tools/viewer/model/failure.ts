@@ -1,6 +1,6 @@
 import { hasTrait } from '../../../sim/faults/facts.ts';
-import { groupBy } from '../../../framework/harness/group-by.ts';
-import { countMentions, partsOfSubject } from '../../../framework/harness/judge/subject.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
+import { countMentions, partsOfSubject } from '../../../framework/definitions/judge/subject.ts';
 import type { FaultSpan } from '../../../framework/explain/trace/fault-spans.ts';
 import { slowFrom } from '../../../framework/explain/trace/messages.ts';
 import { cutsOf } from '../../../framework/report/trace/cuts.ts';

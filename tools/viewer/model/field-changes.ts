@@ -1,6 +1,6 @@
 /** Finds the last changes of fields that are known only by their names. */
-import { isChange } from '../../../framework/harness/record/recording.ts';
-import { capturedText } from '../../../framework/harness/value-text.ts';
+import { isChange } from '../../../framework/definitions/recording/recording.ts';
+import { capturedText } from '../../../framework/common/value-text.ts';
 import type { CodeTarget } from './recorded-code.ts';
 import type { RunModel } from './run-model.ts';
 

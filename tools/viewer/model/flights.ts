@@ -1,5 +1,5 @@
-import { groupBy } from '../../../framework/harness/group-by.ts';
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { MessageIndex, type Incident } from '../../../framework/explain/trace/message-index.ts';
 import { slowFrom } from '../../../framework/explain/trace/messages.ts';
 import type { RunData } from './run-data.ts';

@@ -3,7 +3,7 @@ import {
   countMentions,
   partsOfSubject,
   type SubjectEntry,
-} from '../../../framework/harness/judge/subject.ts';
+} from '../../../framework/definitions/judge/subject.ts';
 import type { Flights } from './flights.ts';
 import type { PlacedMoment } from './moments.ts';
 import type { RunData } from './run-data.ts';

@@ -1,8 +1,8 @@
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { fates, type Flights } from './flights.ts';
 import type { RunData } from './run-data.ts';
-import { percentile } from '../../../framework/harness/percentile.ts';
-import { groupBy } from '../../../framework/harness/group-by.ts';
+import { percentile } from '../../../framework/common/percentile.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
 import type { PageWork } from '../../../framework/report/page/page-work.ts';
 import { niceStep } from '../time/ticks.ts';
 import { lengthOf, momentAt, placeOf, type TimeWindow } from '../time/time-window.ts';

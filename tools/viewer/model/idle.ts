@@ -1,9 +1,9 @@
 import { ShortTime, type Gap } from '../time/short-time.ts';
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { fates, type Flights } from './flights.ts';
 import { QUIET, type RunData } from './run-data.ts';
 import { unionOf } from './spans.ts';
-import { percentile } from '../../../framework/harness/percentile.ts';
+import { percentile } from '../../../framework/common/percentile.ts';
 
 /**
  * The time axis compresses an idle period that lasts longer than `LONG` times the typical message

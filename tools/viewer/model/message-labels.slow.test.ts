@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
-import { Target } from '../../../framework/harness/load/node-target.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
+import { Target } from '../../../framework/loader/load/node-target.ts';
 import { PageFile } from '../../../framework/report/page/page-file.ts';
 import { runPage } from '../../../framework/report/page/run-page.ts';
 import { packs } from '../../../scenarios/catalogue.ts';

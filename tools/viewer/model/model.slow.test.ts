@@ -1,4 +1,4 @@
-import { byName } from '../../../framework/harness/lists.ts';
+import { byName } from '../../../framework/common/lists.ts';
 import { describe, expect, test } from 'vitest';
 import type { TraceRecord } from '../../../sim/index.ts';
 import { dataOf, line, reportOf } from '../testing/recorded.ts';

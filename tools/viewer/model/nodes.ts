@@ -1,4 +1,4 @@
-import { byName } from '../../../framework/harness/lists.ts';
+import { byName } from '../../../framework/common/lists.ts';
 import type { RunData } from './run-data.ts';
 
 /** The kind of a node, which determines where its row goes in the timeline. */

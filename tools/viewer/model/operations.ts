@@ -1,6 +1,6 @@
-import { byName } from '../../../framework/harness/lists.ts';
-import { callText, valueText } from '../../../framework/harness/value-text.ts';
-import type { HistoryLine } from '../../../framework/harness/define/history.ts';
+import { byName } from '../../../framework/common/lists.ts';
+import { callText, valueText } from '../../../framework/common/value-text.ts';
+import type { HistoryLine } from '../../../framework/definitions/define/history.ts';
 import type { RunData } from './run-data.ts';
 
 /** The result of a consistency check, such as the linearizability check, for one operation. */

@@ -1,4 +1,4 @@
-import type { LogView } from '../../../framework/harness/pack/view.ts';
+import type { LogView } from '../../../framework/pack/view.ts';
 import type { LogMoment } from './revealed.ts';
 import type { RunData } from './run-data.ts';
 

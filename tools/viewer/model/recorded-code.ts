@@ -2,9 +2,17 @@
 import { sourceLines } from '../../../framework/explain/code/code-lines.ts';
 import { DependencyGraph, type GraphStep } from '../../../framework/explain/code/graph.ts';
 import { ObjectHistory } from '../../../framework/explain/state/object-history.ts';
-import { fieldOf, isChange, type Recording } from '../../../framework/harness/record/recording.ts';
-import type { CodeSite, CodeStep, Write } from '../../../framework/harness/record/recording.ts';
-import { groupBy } from '../../../framework/harness/group-by.ts';
+import {
+  fieldOf,
+  isChange,
+  type Recording,
+} from '../../../framework/definitions/recording/recording.ts';
+import type {
+  CodeSite,
+  CodeStep,
+  Write,
+} from '../../../framework/definitions/recording/recording.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
 import type { RunData } from './run-data.ts';
 import { colouredLines, type Piece } from './syntax.ts';
 import { Why } from './why.ts';

@@ -1,5 +1,5 @@
-import { lowerBound } from '../../../framework/harness/lists.ts';
-import type { LogChange, RowChange, View } from '../../../framework/harness/pack/view.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
+import type { LogChange, RowChange, View } from '../../../framework/pack/view.ts';
 import type { RunData } from './run-data.ts';
 
 export interface LogEntry {

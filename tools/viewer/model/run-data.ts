@@ -1,6 +1,6 @@
 import type { TraceRecord } from '../../../sim/index.ts';
 import { REPLY } from '../../../framework/explain/trace/messages.ts';
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { PageError, type PageFile } from '../../../framework/report/page/page-file.ts';
 import { Texts, unpackNumbers } from '../../../framework/report/page/packed.ts';
 import type { RunAbout, RunParts } from '../../../framework/report/page/run-parts.ts';

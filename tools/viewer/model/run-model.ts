@@ -1,4 +1,4 @@
-import type { FieldsView } from '../../../framework/harness/pack/view.ts';
+import type { FieldsView } from '../../../framework/pack/view.ts';
 import { faultSpans, type FaultSpan } from '../../../framework/explain/trace/fault-spans.ts';
 import { REPLY } from '../../../framework/explain/trace/messages.ts';
 import { Causality } from './causality.ts';

@@ -1,6 +1,6 @@
 import { searchableText, textMatcher } from '../../../framework/explain/questions/text-search.ts';
 import { wordsOf } from '../../../framework/explain/trace/words.ts';
-import { fieldsText } from '../../../framework/harness/value-text.ts';
+import { fieldsText } from '../../../framework/common/value-text.ts';
 import type { RunData } from './run-data.ts';
 
 /** The maximum number of results. */

@@ -1,6 +1,6 @@
 /** Chooses the parts of the source files to show for an event. */
 import type { GraphStep } from '../../../framework/explain/code/graph.ts';
-import { groupBy } from '../../../framework/harness/group-by.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
 
 /** Consecutive lines of a file, which are shown or folded together. */
 export interface LineRange {

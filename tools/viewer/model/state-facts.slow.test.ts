@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Span } from '../../../framework/harness/define/span.ts';
-import type { View } from '../../../framework/harness/pack/view.ts';
+import type { Span } from '../../../framework/definitions/define/span.ts';
+import type { View } from '../../../framework/pack/view.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 import { dataOf } from '../testing/recorded.ts';
 import type { NodeFacts } from './state-facts.ts';

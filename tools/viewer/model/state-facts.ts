@@ -1,6 +1,6 @@
-import { byName } from '../../../framework/harness/lists.ts';
-import { fieldsText } from '../../../framework/harness/value-text.ts';
-import type { LogView, OwnershipView, TableView } from '../../../framework/harness/pack/view.ts';
+import { byName } from '../../../framework/common/lists.ts';
+import { fieldsText } from '../../../framework/common/value-text.ts';
+import type { LogView, OwnershipView, TableView } from '../../../framework/pack/view.ts';
 import type { LogHistory, RevealedState } from './revealed.ts';
 import type { RunData } from './run-data.ts';
 import type { Fields, NodeHistory } from './states.ts';

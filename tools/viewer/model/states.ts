@@ -1,5 +1,5 @@
 import { isEqual } from '../../../framework/explain/timeline/differences.ts';
-import { byName, lowerBound } from '../../../framework/harness/lists.ts';
+import { byName, lowerBound } from '../../../framework/common/lists.ts';
 import { NodeStatuses, type NodeStatus } from '../../../framework/report/trace/statuses.ts';
 import type { RunData } from './run-data.ts';
 

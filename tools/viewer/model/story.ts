@@ -1,6 +1,6 @@
 import { failureLine } from '../../../framework/report/failed-check.ts';
-import type { View } from '../../../framework/harness/pack/view.ts';
-import { layerCallOf } from '../../../framework/harness/record/layer-call.ts';
+import type { View } from '../../../framework/pack/view.ts';
+import { layerCallOf } from '../../../framework/definitions/recording/layer-call.ts';
 import type { FaultSpan } from '../../../framework/explain/trace/fault-spans.ts';
 import type { Failure } from './failure.ts';
 import { REPLY } from '../../../framework/explain/trace/messages.ts';

@@ -1,5 +1,5 @@
 /** Lists what the test itself did, as opposed to the nodes that it tests. */
-import { TEST_STEPS } from '../../../framework/harness/define/revealed.ts';
+import { TEST_STEPS } from '../../../framework/definitions/define/revealed.ts';
 import { recordText } from './fault-text.ts';
 import type { CodeTarget } from './recorded-code.ts';
 import type { RunModel } from './run-model.ts';

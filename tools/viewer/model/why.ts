@@ -1,5 +1,5 @@
 /** Answers why a statement had its values, and why it ran. */
-import type { NamedValue } from '../../../framework/harness/record/explanation.ts';
+import type { NamedValue } from '../../../framework/definitions/recording/explanation.ts';
 import type { DependencyGraph, GraphStep } from '../../../framework/explain/code/graph.ts';
 import { LineValues } from '../../../framework/explain/code/line-values.ts';
 import { namedValuesText } from '../../../framework/report/trace/code-words.ts';

@@ -1,7 +1,7 @@
-import type { AttemptOutcome } from '../../../framework/harness/pack/challenge.ts';
-import { stepSpec, type Lesson } from '../../../framework/harness/pack/lesson.ts';
-import type { Move } from '../../../framework/harness/pack/moves.ts';
-import type { RunSpec } from '../../../framework/harness/pack/run-spec.ts';
+import type { AttemptOutcome } from '../../../framework/pack/challenge.ts';
+import { stepSpec, type Lesson } from '../../../framework/pack/lesson.ts';
+import type { Move } from '../../../framework/pack/moves.ts';
+import type { RunSpec } from '../../../framework/pack/run-spec.ts';
 
 /** What the user is doing in the playground. */
 export type Activity = FreePlay | LessonActivity | ChallengeActivity;

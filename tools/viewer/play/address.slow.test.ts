@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { executeSpec } from '../../../framework/harness/live/execute-spec.ts';
-import { parseRunSpec } from '../../../framework/harness/live/parse-run-spec.ts';
+import { executeSpec } from '../../../framework/loader/live/execute-spec.ts';
+import { parseRunSpec } from '../../../framework/loader/live/parse-run-spec.ts';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { registry } from '../../../scenarios/testing/caught.ts';
 import { isSameSpec } from './activity.ts';

@@ -1,9 +1,9 @@
 /** Reads and writes the fragment of the playground's URL, such as `#lesson=figure-8&step=3`. */
 import * as z from 'zod/mini';
-import { withOrigin } from '../../../framework/harness/define/stored-plan.ts';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
-import { VERSION } from '../../../framework/harness/define/version.ts';
-import { withCurrentNames, type RunSpec } from '../../../framework/harness/pack/run-spec.ts';
+import { withOrigin } from '../../../framework/definitions/define/stored-plan.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
+import { VERSION } from '../../../framework/common/version.ts';
+import { withCurrentNames, type RunSpec } from '../../../framework/pack/run-spec.ts';
 import { oldPlanWarnings } from '../../../framework/report/old-plan.ts';
 import { fromBase64, gunzipped, gzipped } from '../load/gzip.ts';
 

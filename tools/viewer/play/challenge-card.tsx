@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { AttemptOutcome, BugDiff } from '../../../framework/harness/pack/challenge.ts';
+import type { AttemptOutcome, BugDiff } from '../../../framework/pack/challenge.ts';
 import { useValues } from '../app/hooks.ts';
 import type { ChallengeActivity } from './activity.ts';
 import { followingOf, hasPlayed, openChallenge, playSolution } from './lessons.ts';

@@ -1,6 +1,6 @@
 /** Repeats the run on screen whenever the user saves their code. */
 import { failureLine, failureName, failureTitle } from '../../../framework/report/failed-check.ts';
-import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import { EDITS_PATH } from '../../../framework/report/live/protocol.ts';
 import type { LocalCode } from '../../../framework/report/page/playground-config.ts';
 import { DISCONNECTED, post } from '../live/channels.ts';

@@ -1,5 +1,5 @@
 /** Makes free play continue for as long as the user watches. */
-import type { RunSpec } from '../../../framework/harness/pack/run-spec.ts';
+import type { RunSpec } from '../../../framework/pack/run-spec.ts';
 import type { Session } from './session.ts';
 
 /** The scenario parameter that sets the length of the fault phase, in ms. */

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import type { CastEntry, Prediction } from '../../../framework/harness/pack/lesson.ts';
+import type { CastEntry, Prediction } from '../../../framework/pack/lesson.ts';
 import { isSameSpec, specOf, type LessonActivity } from './activity.ts';
 import { followingOf, finishStep, openStep, playStep } from './lessons.ts';
 import { MoveList } from './move-list.tsx';

@@ -1,9 +1,9 @@
 /**
  * Starts lessons, challenges and unguided sessions (free play), and plays the steps of a lesson.
  */
-import { attemptSpec } from '../../../framework/harness/pack/challenge.ts';
-import type { Lesson } from '../../../framework/harness/pack/lesson.ts';
-import type { RunSpec } from '../../../framework/harness/pack/run-spec.ts';
+import { attemptSpec } from '../../../framework/pack/challenge.ts';
+import type { Lesson } from '../../../framework/pack/lesson.ts';
+import type { RunSpec } from '../../../framework/pack/run-spec.ts';
 import { byTopic } from '../../../framework/report/page/playground-config.ts';
 import { isAtFailure } from '../cluster/emphasis.ts';
 import { prefersReducedMotion, type Player } from '../cluster/player.ts';

@@ -6,8 +6,8 @@ import {
   isMessageMove,
   moveId,
   type Move,
-} from '../../../framework/harness/pack/moves.ts';
-import { callText } from '../../../framework/harness/value-text.ts';
+} from '../../../framework/pack/moves.ts';
+import { callText } from '../../../framework/common/value-text.ts';
 import { clockText } from '../time/clock-text.ts';
 import type { Session } from './session.ts';
 import { withoutMoves } from './spec-changes.ts';

@@ -1,8 +1,8 @@
 /** The menus in which the user makes moves, such as crashing a node. Both views use them. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { NodeLook } from '../../../framework/harness/pack/cluster-view.ts';
-import type { MessageMove, Move, NodeMove } from '../../../framework/harness/pack/moves.ts';
+import type { NodeLook } from '../../../framework/pack/cluster-view.ts';
+import type { MessageMove, Move, NodeMove } from '../../../framework/pack/moves.ts';
 import { clockText } from '../time/clock-text.ts';
 import type { DrawnMessage } from '../cluster/messages.ts';
 import type { Player } from '../cluster/player.ts';

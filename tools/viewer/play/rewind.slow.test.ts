@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Lesson, LessonStep } from '../../../framework/harness/pack/lesson.ts';
+import type { Lesson, LessonStep } from '../../../framework/pack/lesson.ts';
 import { rewindNotice } from './rewind.ts';
 
 test.each<[Partial<LessonStep>, string | undefined]>([

@@ -1,4 +1,4 @@
-import { stepSpec, type Lesson, type LessonStep } from '../../../framework/harness/pack/lesson.ts';
+import { stepSpec, type Lesson, type LessonStep } from '../../../framework/pack/lesson.ts';
 import { clockText } from '../time/clock-text.ts';
 import { isSameSpec } from './activity.ts';
 

@@ -1,6 +1,6 @@
 /** Keeps the browser's URL and the playground's state synchronized in both directions. */
-import { attemptSpec } from '../../../framework/harness/pack/challenge.ts';
-import { stepIndex } from '../../../framework/harness/pack/lesson.ts';
+import { attemptSpec } from '../../../framework/pack/challenge.ts';
+import { stepIndex } from '../../../framework/pack/lesson.ts';
 import { prefixOfBug } from '../../../framework/report/page/playground-config.ts';
 import { prefersReducedMotion } from '../cluster/player.ts';
 import { FREE_PLAY, isSameSpec, specOf } from './activity.ts';

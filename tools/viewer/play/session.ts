@@ -1,8 +1,8 @@
-import { groupBy } from '../../../framework/harness/group-by.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
 import type { FaultAction } from '../../../sim/index.ts';
-import { attemptSpec, gradeAttempt } from '../../../framework/harness/pack/challenge.ts';
-import { isFaultMove, isMessageMove, type Move } from '../../../framework/harness/pack/moves.ts';
-import type { RunSpec } from '../../../framework/harness/pack/run-spec.ts';
+import { attemptSpec, gradeAttempt } from '../../../framework/pack/challenge.ts';
+import { isFaultMove, isMessageMove, type Move } from '../../../framework/pack/moves.ts';
+import type { RunSpec } from '../../../framework/pack/run-spec.ts';
 import { PageFile } from '../../../framework/report/page/page-file.ts';
 import {
   CORE_SCRIPT,

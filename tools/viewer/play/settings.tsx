@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import type { RunSpec } from '../../../framework/harness/pack/run-spec.ts';
+import type { RunSpec } from '../../../framework/pack/run-spec.ts';
 import { useStore } from '../app/hooks.ts';
 import { Seeds } from '../live/seeds.tsx';
 import { FREE_PLAY } from './activity.ts';

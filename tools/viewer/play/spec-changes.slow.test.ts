@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
-import { executeSpec, type SpecOutcome } from '../../../framework/harness/live/execute-spec.ts';
-import type { Move } from '../../../framework/harness/pack/moves.ts';
-import type { RunSpec } from '../../../framework/harness/pack/run-spec.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
+import { executeSpec, type SpecOutcome } from '../../../framework/loader/live/execute-spec.ts';
+import type { Move } from '../../../framework/pack/moves.ts';
+import type { RunSpec } from '../../../framework/pack/run-spec.ts';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { PageFile } from '../../../framework/report/page/page-file.ts';
 import { runPage } from '../../../framework/report/page/run-page.ts';

@@ -8,8 +8,8 @@ import {
   keyOf,
   type MessageMove,
   type Move,
-} from '../../../framework/harness/pack/moves.ts';
-import type { RunSpec } from '../../../framework/harness/pack/run-spec.ts';
+} from '../../../framework/pack/moves.ts';
+import type { RunSpec } from '../../../framework/pack/run-spec.ts';
 
 /** The prefix of the IDs of a user's faults in links of versions up to 0.4.0. */
 const OLD_USER_FAULT = 'mine-';

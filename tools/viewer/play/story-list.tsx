@@ -1,7 +1,7 @@
 /** Lists the stories that can be played against the user's code, with the outcome of each. */
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { storyOutcome, type StoryOutcome } from '../../../framework/harness/pack/story.ts';
+import { storyOutcome, type StoryOutcome } from '../../../framework/pack/story.ts';
 import type { StoryInfo } from '../../../framework/report/live/protocol.ts';
 import { clockText } from '../time/clock-text.ts';
 import { FREE_PLAY } from './activity.ts';

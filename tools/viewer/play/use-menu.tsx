@@ -1,7 +1,7 @@
 /** Opens the popovers of a page: the menus of moves, the settings and the legend. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Move } from '../../../framework/harness/pack/moves.ts';
+import type { Move } from '../../../framework/pack/moves.ts';
 import { useValues } from '../app/hooks.ts';
 import type { Picked } from '../cluster/diagram.tsx';
 import { Legend } from '../cluster/legend.tsx';

@@ -1,4 +1,4 @@
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { topOf, usAt, xOf, type Frame } from '../canvas/frame.ts';
 import { AXIS_PX } from '../canvas/time-axis.ts';
 import type { Cone } from '../model/causality.ts';

@@ -1,4 +1,4 @@
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import type { MembersOverTime, NumberOverTime, WordsOverTime } from '../model/over-time.ts';
 import { spanKinds } from './draw-spans.ts';
 import { drawLog } from './draw-log.ts';

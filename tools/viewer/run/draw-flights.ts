@@ -1,4 +1,4 @@
-import { groupBy } from '../../../framework/harness/group-by.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
 import { xOf } from '../canvas/frame.ts';
 import { isReply } from '../model/run-model.ts';
 import { cross } from './draw-lanes.ts';

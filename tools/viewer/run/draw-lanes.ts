@@ -1,6 +1,6 @@
 import { QUIET } from '../model/run-data.ts';
-import { lowerBound } from '../../../framework/harness/lists.ts';
-import type { Tone } from '../../../framework/harness/pack/view.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
+import type { Tone } from '../../../framework/pack/view.ts';
 import type { FieldInterval } from '../model/states.ts';
 import { fitted, topOf, usAt, xOf } from '../canvas/frame.ts';
 import { reserveText, type DiagramFrame } from './diagram-frame.ts';

@@ -1,6 +1,6 @@
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { hueOf } from '../model/colors.ts';
-import type { LogView } from '../../../framework/harness/pack/view.ts';
+import type { LogView } from '../../../framework/pack/view.ts';
 import type { LogOverTime } from '../model/over-time.ts';
 import { forEachVisible, type Band, type DiagramFrame } from './diagram-frame.ts';
 

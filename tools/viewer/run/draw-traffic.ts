@@ -1,6 +1,6 @@
 /** Draws the amount of traffic and loss on each lane, at a zoom where arrows would be a tangle. */
-import { lowerBound } from '../../../framework/harness/lists.ts';
-import { percentile } from '../../../framework/harness/percentile.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
+import { percentile } from '../../../framework/common/percentile.ts';
 import { usAt } from '../canvas/frame.ts';
 import { isShown, LOST, type DiagramFrame } from './diagram-frame.ts';
 

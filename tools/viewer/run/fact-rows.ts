@@ -1,5 +1,5 @@
-import { groupBy } from '../../../framework/harness/group-by.ts';
-import type { OwnershipView, TableView } from '../../../framework/harness/pack/view.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
+import type { OwnershipView, TableView } from '../../../framework/pack/view.ts';
 import { namesRow, type Focus } from '../model/focus.ts';
 import type { Fact } from '../model/over-time.ts';
 import type { RunModel } from '../model/run-model.ts';

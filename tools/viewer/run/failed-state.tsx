@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
-import { countMentions } from '../../../framework/harness/judge/subject.ts';
-import type { LogGrid, PanelKind } from '../../../framework/harness/pack/panels.ts';
+import { countMentions } from '../../../framework/definitions/judge/subject.ts';
+import type { LogGrid, PanelKind } from '../../../framework/pack/panels.ts';
 import { useSize } from '../cluster/drawing.ts';
 import { PANEL_COMPONENTS } from '../cluster/panels/panels.tsx';
 import { Scene } from '../cluster/scene.ts';

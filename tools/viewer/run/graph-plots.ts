@@ -4,7 +4,7 @@ import { stepsOf, type Graph, type Steps } from '../model/graphs.ts';
 import { clamp, toX, type TimeWindow } from '../time/time-window.ts';
 import type { RunApp } from './run-app.ts';
 import { scaleOf, tickText } from '../../../framework/report/figure/scale.ts';
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 
 /** The padding above a graph's highest tick and below its lowest, in px. */
 const FREE_PX = 8;

@@ -1,14 +1,14 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { stepsOf, type Graph } from '../model/graphs.ts';
 import { useStore } from '../app/hooks.ts';
 import { GraphPlots, heightOf } from './graph-plots.ts';
 import type { RunApp } from './run-app.ts';
 import { em, scaleOf } from '../canvas/scale.ts';
 import { duration, measuredText } from '../../../framework/report/text/measurements.ts';
-import { sum } from '../../../framework/harness/sum.ts';
-import type { Measurements } from '../../../framework/harness/measure/measurements.ts';
+import { sum } from '../../../framework/common/sum.ts';
+import type { Measurements } from '../../../framework/definitions/measure/measurements.ts';
 
 interface Props {
   readonly app: RunApp;

@@ -1,5 +1,5 @@
 import { QUIET } from '../model/run-data.ts';
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import { rowAt, topOf, usAt, xOf } from '../canvas/frame.ts';
 import type { FaultSpan } from '../../../framework/explain/trace/fault-spans.ts';
 import type { Fact } from '../model/over-time.ts';

@@ -1,4 +1,4 @@
-import { lowerBound } from '../../../framework/harness/lists.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
 import type { PlacedMoment } from '../model/moments.ts';
 import type { RunModel } from '../model/run-model.ts';
 import { SHORTEST_US, toUs, wholeOf, within, type TimeWindow } from '../time/time-window.ts';

@@ -1,6 +1,6 @@
 /** Shares the height of the diagram among the nodes' lanes. */
-import { lowerBound } from '../../../framework/harness/lists.ts';
-import { sum } from '../../../framework/harness/sum.ts';
+import { lowerBound } from '../../../framework/common/lists.ts';
+import { sum } from '../../../framework/common/sum.ts';
 import type { Focus } from '../model/focus.ts';
 import type { RunModel } from '../model/run-model.ts';
 import type { TimeWindow } from '../time/time-window.ts';

@@ -1,6 +1,6 @@
 /** The kinds of row in a run's diagram, and the choices that decide which rows it has. */
 import type { FaultSpan } from '../../../framework/explain/trace/fault-spans.ts';
-import type { Span } from '../../../framework/harness/define/span.ts';
+import type { Span } from '../../../framework/definitions/define/span.ts';
 import type { PlacedRow } from '../canvas/frame.ts';
 import type { Operation } from '../model/operations.ts';
 import type { Fact } from '../model/over-time.ts';

@@ -1,5 +1,5 @@
-import { groupBy } from '../../../framework/harness/group-by.ts';
-import { sum } from '../../../framework/harness/sum.ts';
+import { groupBy } from '../../../framework/common/group-by.ts';
+import { sum } from '../../../framework/common/sum.ts';
 import { stacked } from '../canvas/frame.ts';
 import type { FaultSpan } from '../../../framework/explain/trace/fault-spans.ts';
 import { tracksOf, type Operation } from '../model/operations.ts';

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { LogView, TableView } from '../../../framework/harness/pack/view.ts';
-import { fieldsText } from '../../../framework/harness/value-text.ts';
+import type { LogView, TableView } from '../../../framework/pack/view.ts';
+import { fieldsText } from '../../../framework/common/value-text.ts';
 import { hueOf } from '../model/colors.ts';
 import { useStore } from '../app/hooks.ts';
 import { lastPublished } from '../model/field-changes.ts';

@@ -7,7 +7,10 @@ import {
   stateGroups,
   type StateEntry,
 } from '../../../framework/explain/state/state-tree.ts';
-import { knowsEvent, type StateChange } from '../../../framework/harness/record/state-log.ts';
+import {
+  knowsEvent,
+  type StateChange,
+} from '../../../framework/definitions/recording/state-log.ts';
 import { lastAssignments } from '../model/field-changes.ts';
 import { clockText } from '../time/clock-text.ts';
 import type { RunApp } from './run-app.ts';

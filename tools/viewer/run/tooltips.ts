@@ -1,4 +1,4 @@
-import { fieldsText } from '../../../framework/harness/value-text.ts';
+import { fieldsText } from '../../../framework/common/value-text.ts';
 import { fates, type Fate } from '../model/flights.ts';
 import { statusText } from '../model/operations.ts';
 import type { Fact } from '../model/over-time.ts';

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { GraphStep } from '../../../framework/explain/code/graph.ts';
-import { capturedText } from '../../../framework/harness/value-text.ts';
+import { capturedText } from '../../../framework/common/value-text.ts';
 import { namedValuesText } from '../../../framework/report/trace/code-words.ts';
 import type { TracedValue } from '../model/why.ts';
 import { clockText } from '../time/clock-text.ts';

@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { copyPath } from '../../../framework/harness/files/node-copy.ts';
-import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
+import { copyPath } from '../../../framework/common/node-copy.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
 
 /** Copies a file or folder of this package into a new folder, which lasts until the test ends. */
 export function folderWith(path: string): string {

@@ -1,9 +1,9 @@
 import { Trace, type TraceRecord } from '../../../sim/index.ts';
-import type { HistoryLine } from '../../../framework/harness/define/history.ts';
-import type { View } from '../../../framework/harness/pack/view.ts';
+import type { HistoryLine } from '../../../framework/definitions/define/history.ts';
+import type { View } from '../../../framework/pack/view.ts';
 import { PageFile } from '../../../framework/report/page/page-file.ts';
 import { runPage } from '../../../framework/report/page/run-page.ts';
-import { killedRun } from '../../../framework/harness/workers/killed-run.ts';
+import { killedRun } from '../../../framework/loader/workers/killed-run.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { RunData } from '../model/run-data.ts';
 

@@ -1,4 +1,4 @@
-import type { Pack } from '../../../framework/harness/pack/pack.ts';
+import type { Pack } from '../../../framework/pack/pack.ts';
 
 /**
  * Returns true if the browser tests play all steps and challenges of a pack. All packs share the

@@ -1,9 +1,9 @@
 import { packs } from '../../../scenarios/catalogue.ts';
-import { Registry } from '../../../framework/harness/pack/registry.ts';
-import { specOfPlan } from '../../../framework/harness/live/spec-of-plan.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
+import { specOfPlan } from '../../../framework/loader/live/spec-of-plan.ts';
 import { htmlPage, type PageExtras } from '../../../framework/report/page/node-html-page.ts';
 import { runPage } from '../../../framework/report/page/run-page.ts';
-import { Target } from '../../../framework/harness/load/node-target.ts';
+import { Target } from '../../../framework/loader/load/node-target.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 
 const registry = new Registry(packs);

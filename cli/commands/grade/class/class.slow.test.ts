@@ -22,7 +22,7 @@ import { listSubmissions } from './list-submissions.ts';
 import { KeptGrades } from '../../../../tools/grade/class/kept.ts';
 import { solutionIn } from '../../../../tools/grade/class/solution.ts';
 import { unpack } from '../../../../tools/grade/class/unpack.ts';
-import { declareOutputs } from '../../../../framework/harness/files/node-outputs.ts';
+import { declareOutputs } from '../../../../framework/common/node-outputs.ts';
 
 let folder = '';
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-class-'))));

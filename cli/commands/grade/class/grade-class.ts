@@ -1,6 +1,6 @@
 import { KeptGrades } from '../../../../tools/grade/class/kept.ts';
 import { unjudged, type Grade } from '../../../../tools/grade/grade-rows.ts';
-import { ExitCode } from '../../../../framework/harness/judge/exit-code.ts';
+import { ExitCode } from '../../../../framework/definitions/judge/exit-code.ts';
 import { studentReporter } from '../../../reporters/grade/student.ts';
 import { together, type Reporter } from '../../../reporters/reporter.ts';
 import {

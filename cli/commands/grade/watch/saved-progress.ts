@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { PassedVersions } from '../../../../tools/grade/course-progress.ts';
 import { keptFolder } from '../../../../tools/grade/class/kept.ts';
-import { writeFile } from '../../../../framework/harness/files/node-write-file.ts';
+import { writeFile } from '../../../../framework/common/node-write-file.ts';
 
 const FILE = 'progress.json';
 

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import pc from 'picocolors';
-import { isFolder } from '../../../../framework/harness/user-code/node-source-folder.ts';
+import { isFolder } from '../../../../framework/loader/user-code/node-source-folder.ts';
 import { clean } from '../../../../framework/report/fold.ts';
 import { counted, wrap } from '../../../../framework/report/text/run.ts';
 

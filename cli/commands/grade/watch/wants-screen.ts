@@ -1,5 +1,5 @@
 import { isGoCode } from '../../../../framework/go/wasm/node-loader.ts';
-import { exportsBelow } from '../../../../framework/harness/user-code/node-source-folder.ts';
+import { exportsBelow } from '../../../../framework/loader/user-code/node-source-folder.ts';
 import { courseLayers } from '../../../../scenarios/lab-components.ts';
 
 /** The options of `grade` that the screen supports. Any other one asks for the full report. */

@@ -9,14 +9,14 @@ import {
 import { countUnearned } from '../../../../tools/grade/coverage.ts';
 import type { GradedTest } from '../../../../tools/grade/grading.ts';
 import { courseSteps, runSteps } from '../../../../tools/grade/course-steps.ts';
-import { ExitCode } from '../../../../framework/harness/judge/exit-code.ts';
-import { findStubs } from '../../../../framework/harness/user-code/node-stubs.ts';
-import { limitPrinting } from '../../../../framework/harness/workers/node-thread.ts';
+import { ExitCode } from '../../../../framework/definitions/judge/exit-code.ts';
+import { findStubs } from '../../../../framework/loader/user-code/node-stubs.ts';
+import { limitPrinting } from '../../../../framework/loader/workers/node-thread.ts';
 import { authorshipText, unearnedTexts } from '../../../../tools/grade/report/authorship.ts';
 import { courseTable } from '../../../../tools/grade/report/course-table.ts';
 import { wrap } from '../../../../framework/report/text/run.ts';
 import { packs } from '../../../../scenarios/loaded-packs.ts';
-import { unlessClosed } from '../../../../framework/harness/workers/node-workers.ts';
+import { unlessClosed } from '../../../../framework/loader/workers/node-workers.ts';
 import { TestRunner } from '../../../running/test-runner.ts';
 import { explanationOf } from '../../../../framework/report/store/node-explained-failure.ts';
 import { smallerRun } from '../../../../framework/report/store/node-smaller-run.ts';

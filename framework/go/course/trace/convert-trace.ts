@@ -1,8 +1,8 @@
 /** Converts the raw records of a native run to a trace that `view` and `replay` can show. */
-import type { Revealed } from '../../../harness/define/revealed.ts';
-import type { Recording, CodeSite, SendingStep } from '../../../harness/record/recording.ts';
-import type { IgnoredAdvice } from '../../../harness/judge/check-class.ts';
-import { StepLog } from '../../../harness/record/step-log.ts';
+import type { Revealed } from '../../../definitions/define/revealed.ts';
+import type { Recording, CodeSite, SendingStep } from '../../../definitions/recording/recording.ts';
+import type { IgnoredAdvice } from '../../../definitions/define/check-class.ts';
+import { StepLog } from '../../../definitions/recording/step-log.ts';
 import type { Trace } from '../../../../sim/index.ts';
 import type { RecordedCode } from '../../record/code-tables.ts';
 import {

@@ -1,9 +1,9 @@
-import type { Pack } from '../../../harness/pack/pack.ts';
-import type { Start } from '../../../harness/record/recording.ts';
-import type { RunResult } from '../../../harness/judge/result.ts';
+import type { Pack } from '../../../pack/pack.ts';
+import type { Start } from '../../../definitions/recording/recording.ts';
+import type { RunResult } from '../../../definitions/judge/result.ts';
 import type { TestOutcome } from '../test-output.ts';
 import type { BrokenRule } from './blame.ts';
-import type { CitedMessage, Diagnosis } from '../../../harness/pack/diagnosis.ts';
+import type { CitedMessage, Diagnosis } from '../../../definitions/define/diagnosis.ts';
 
 /** The facts about a failed test of the course from which its explanation starts. */
 export interface FailureFacts extends Pick<RunResult, 'event' | 'subject'> {

@@ -3,7 +3,7 @@ import type {
   RecordedEvent,
   Recording,
   CodeSite,
-} from '../../../harness/record/recording.ts';
+} from '../../../definitions/recording/recording.ts';
 import { studentFrames, type RawSite } from './raw-trace.ts';
 
 /** A recorded step, with the event in which it ran. */

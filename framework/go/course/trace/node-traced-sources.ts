@@ -1,5 +1,5 @@
 /** Inserts the calls to the tracer in ../tracer/ into a module, without moving any line. */
-import { UserCodeError } from '../../../harness/judge/user-code-error.ts';
+import { UserCodeError } from '../../../common/user-code-error.ts';
 import { withInsertions, type Insertion } from '../../build/loops.ts';
 import type { LabModule } from '../../build/node-module.ts';
 import { functionsIn, maskCommentsAndLiterals, statementsIn } from '../../build/source-text.ts';

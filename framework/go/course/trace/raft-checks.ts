@@ -1,5 +1,5 @@
 /** Checks Raft's invariants on the trace of a native run, and finds their violations. */
-import type { IgnoredAdvice } from '../../../harness/judge/check-class.ts';
+import type { IgnoredAdvice } from '../../../definitions/define/check-class.ts';
 import { problemOf } from '../../../harness/run/check-condition.ts';
 import { InvariantViolation } from '../../../../sim/index.ts';
 import type { InvariantWatch, WatchInvariants } from '../../wasm/raft-fields/invariant-watch.ts';

@@ -4,9 +4,9 @@
  * is one. Both runs have the same virtual times, so an event is found by its node, kind and time.
  */
 import { isEvent, type Trace, type TraceRecord } from '../../../../sim/index.ts';
-import { groupBy } from '../../../harness/group-by.ts';
-import type { RecordedEvent, SendingStep } from '../../../harness/record/recording.ts';
-import type { MessageId } from '../../../harness/pack/diagnosis.ts';
+import { groupBy } from '../../../common/group-by.ts';
+import type { RecordedEvent, SendingStep } from '../../../definitions/recording/recording.ts';
+import type { MessageId } from '../../../definitions/define/diagnosis.ts';
 
 export class SavedEvents {
   private readonly trace: Trace;

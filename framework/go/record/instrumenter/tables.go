@@ -4,7 +4,7 @@ package main
 
 import "go/ast"
 
-// site is a Site of framework/harness/record/recording.ts.
+// site is a Site of framework/definitions/recording/recording.ts.
 type site struct {
 	Kind   string `json:"kind"`
 	File   int    `json:"file"`

@@ -71,7 +71,7 @@ func appendText(out []byte, value reflect.Value, depth int) []byte {
 	return append(out, value.Kind().String()+" {…}"...)
 }
 
-// kindOf returns a ValueKind of framework/harness/record/recording.ts, or "" for a value without parts.
+// kindOf returns a ValueKind of framework/definitions/recording/recording.ts, or "" for a value without parts.
 func kindOf(value reflect.Value) string {
 	if value.Kind() == reflect.Ptr {
 		value = value.Elem()

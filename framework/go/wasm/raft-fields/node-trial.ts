@@ -1,5 +1,5 @@
 import { problemOf } from '../../../harness/run/check-condition.ts';
-import type { Tester } from '../../../harness/define/tester.ts';
+import type { Tester } from '../../../definitions/define/tester.ts';
 import { nodeHost } from '../../../harness/run/node-host.ts';
 import { applier, diskPersister, type Raft } from '../../../../raft/index.ts';
 import { InvariantViolation, World, type Env } from '../../../../sim/index.ts';

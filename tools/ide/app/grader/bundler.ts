@@ -6,13 +6,13 @@ import {
   loadError,
   resolution,
   type Bundle,
-} from '../../../../framework/harness/user-code/compile.ts';
+} from '../../../../framework/loader/user-code/compile.ts';
 import {
   declaredExports,
   type DeclaredExport,
-} from '../../../../framework/harness/user-code/declared-exports.ts';
-import type { Entry, SourceFolder } from '../../../../framework/harness/user-code/layer-files.ts';
-import { UserCodeError } from '../../../../framework/harness/judge/user-code-error.ts';
+} from '../../../../framework/loader/user-code/declared-exports.ts';
+import type { Entry, SourceFolder } from '../../../../framework/loader/user-code/layer-files.ts';
+import { UserCodeError } from '../../../../framework/common/user-code-error.ts';
 import { NODE_USE } from '../../../../framework/nodejs/runtime/global-names.ts';
 import type { Files } from '../../page-data.ts';
 import { placeInBundle } from '../bundle-place.ts';

@@ -1,5 +1,5 @@
 /** Tests the first exercise. Its tests add faults step by step, so that a failure has few. */
-import { isAsExpected } from '../../../../framework/harness/judge/result.ts';
+import { isAsExpected } from '../../../../framework/definitions/judge/result.ts';
 import { EXERCISE, EXERCISE_TESTS } from '../../page-data.ts';
 import type { ObstacleReport, TestState, UnitReport } from '../reports.ts';
 import type { UnitGrader } from './lab-grader.ts';

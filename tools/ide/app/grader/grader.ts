@@ -1,7 +1,7 @@
 /** The worker that compiles the student's files, and decides which test runs next. */
 import type { PassedVersions } from '../../../grade/course-progress.ts';
-import { parseSentFailure } from '../../../../framework/harness/files/sent-failure-file.ts';
-import type { RunResult } from '../../../../framework/harness/judge/result.ts';
+import { parseSentFailure } from '../../../../framework/definitions/files/sent-failure-file.ts';
+import type { RunResult } from '../../../../framework/definitions/judge/result.ts';
 import type { LocalRequest, WorkerReply } from '../../../../framework/report/live/protocol.ts';
 import { packs } from '../../packs.ts';
 import { EXERCISE_SCENARIO, type Assets, type Files } from '../../page-data.ts';

@@ -1,5 +1,5 @@
 /** Tests one lab, or one step of lab 0, in the order and by the rules of `grade --watch`. */
-import { parseSeedRange } from '../../../../framework/harness/define/seed-range.ts';
+import { parseSeedRange } from '../../../../framework/definitions/define/seed-range.ts';
 import { countUnearned } from '../../../grade/coverage.ts';
 import {
   CourseProgress,

@@ -1,5 +1,5 @@
 /** Scores one lab with the run stage and the score stage of `grade`. */
-import { seedCount, type SeedRange } from '../../../../framework/harness/define/seed-range.ts';
+import { seedCount, type SeedRange } from '../../../../framework/definitions/define/seed-range.ts';
 import type { Grade } from '../../../grade/grade-rows.ts';
 import { weighted, type GradedTest } from '../../../grade/grading.ts';
 import { noRuns, type Outcome } from '../../../grade/outcome.ts';

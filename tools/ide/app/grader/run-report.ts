@@ -1,7 +1,7 @@
 /** Describes runs and errors for the page. */
 import { hintToShow } from '../../../grade/grading.ts';
 import { placeIn } from '../../../grade/outcome.ts';
-import type { RunResult } from '../../../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../../../framework/definitions/judge/result.ts';
 import { packs, partOf } from '../../packs.ts';
 import type { ObstacleReport, Place, RunReport } from '../reports.ts';
 

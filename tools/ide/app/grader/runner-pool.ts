@@ -1,5 +1,5 @@
 /** Shares the workers that run the student's code, and stops those that hang. */
-import { UserCodeError } from '../../../../framework/harness/judge/user-code-error.ts';
+import { UserCodeError } from '../../../../framework/common/user-code-error.ts';
 import type { LiveEvent } from '../reports.ts';
 import { Remote } from '../rpc.ts';
 import type { RunnerMethods } from '../runner/runner.ts';

@@ -1,20 +1,20 @@
 /** One version of the student's files, in which the grader opens its tests. */
-import { parseSettings } from '../../../../framework/harness/define/params.ts';
-import { Registry } from '../../../../framework/harness/pack/registry.ts';
+import { parseSettings } from '../../../../framework/definitions/define/params.ts';
+import { Registry } from '../../../../framework/pack/registry.ts';
 import { solutionExports, type GradedTest } from '../../../grade/grading.ts';
 import type { OpenTest, TestHost, TestOptions } from '../../../grade/run-test.ts';
-import type { RunResult } from '../../../../framework/harness/judge/result.ts';
+import type { RunResult } from '../../../../framework/definitions/judge/result.ts';
 import type { Job, JobReport, TargetSpec } from '../../../../framework/harness/job/job.ts';
-import { wantedLayers } from '../../../../framework/harness/user-code/bind-target.ts';
-import type { Bundle } from '../../../../framework/harness/user-code/compile.ts';
+import { wantedLayers } from '../../../../framework/loader/user-code/bind-target.ts';
+import type { Bundle } from '../../../../framework/loader/user-code/compile.ts';
 import {
   entryOfFolder,
   inspectFolder,
   withLoadedExports,
   type InspectFile,
   type SourceFolder,
-} from '../../../../framework/harness/user-code/layer-files.ts';
-import { stubsIn, type Stub } from '../../../../framework/harness/user-code/stubs.ts';
+} from '../../../../framework/loader/user-code/layer-files.ts';
+import { stubsIn, type Stub } from '../../../../framework/loader/user-code/stubs.ts';
 import { packs, testsOf } from '../../packs.ts';
 import { EXERCISE, EXERCISE_SCENARIO, EXERCISE_TESTS, type Files } from '../../page-data.ts';
 import type { CodeFrame, Moment, RunDetails, RunInputs, UnfinishedOutput } from '../reports.ts';
@@ -22,7 +22,7 @@ import type { TargetCode } from '../runner/load.ts';
 import type { Bundler } from './bundler.ts';
 import type { RunnerPool } from './runner-pool.ts';
 import { UnfinishedRuns } from './unfinished-runs.ts';
-import type { CodeInfo } from '../../../../framework/harness/user-code/code-info.ts';
+import type { CodeInfo } from '../../../../framework/loader/user-code/code-info.ts';
 
 const registry = new Registry(packs);
 

@@ -1,5 +1,5 @@
 /** Keeps the output and the position of unfinished runs, because those cannot be repeated. */
-import type { Bundle } from '../../../../framework/harness/user-code/compile.ts';
+import type { Bundle } from '../../../../framework/loader/user-code/compile.ts';
 import { placeInBundle } from '../bundle-place.ts';
 import {
   MAX_LIVE_LINES,

@@ -4,7 +4,7 @@ import type { DependencyGraph, GraphStep } from '../../../../framework/explain/c
 import type { Part } from '../../../../framework/explain/timeline/changes.ts';
 import { pathText } from '../../../../framework/explain/timeline/differences.ts';
 import type { Analysis } from '../../../../framework/explain/timeline/timeline.ts';
-import { isChange } from '../../../../framework/harness/record/recording.ts';
+import { isChange } from '../../../../framework/definitions/recording/recording.ts';
 
 /** The fields of Raft's `view` from which the timeline derives a field with another name. */
 const VIEW_FIELDS: ReadonlyMap<unknown, string> = new Map([

@@ -1,12 +1,12 @@
 /** Loads the student's bundles in a worker. */
-import { Registry } from '../../../../framework/harness/pack/registry.ts';
-import { CodeRecorder } from '../../../../framework/harness/record/code-recorder.ts';
+import { Registry } from '../../../../framework/pack/registry.ts';
+import { CodeRecorder } from '../../../../framework/loader/record/code-recorder.ts';
 import type { TargetSpec } from '../../../../framework/harness/job/job.ts';
-import { ScenarioTarget, type TargetPlatform } from '../../../../framework/harness/load/target.ts';
-import { bindTarget } from '../../../../framework/harness/user-code/bind-target.ts';
-import { compileBundle, type Bundle } from '../../../../framework/harness/user-code/compile.ts';
-import { scenarioOf } from '../../../../framework/harness/user-code/exported-scenario.ts';
-import { userCodeOf, type UserCode } from '../../../../framework/harness/user-code/user-code.ts';
+import { ScenarioTarget, type TargetPlatform } from '../../../../framework/loader/load/target.ts';
+import { bindTarget } from '../../../../framework/loader/user-code/bind-target.ts';
+import { compileBundle, type Bundle } from '../../../../framework/loader/user-code/compile.ts';
+import { scenarioOf } from '../../../../framework/loader/user-code/exported-scenario.ts';
+import { userCodeOf, type UserCode } from '../../../../framework/loader/user-code/user-code.ts';
 import { packs } from '../../packs.ts';
 import { browserHost } from '../../../viewer/live/browser-host.ts';
 import { EXERCISE_SCENARIO } from '../../page-data.ts';

@@ -3,7 +3,7 @@
  * worker to ask at which line it hangs.
  */
 import { parse, type AnyNode } from 'acorn';
-import { childrenOf } from '../../../../framework/harness/javascript/syntax.ts';
+import { childrenOf } from '../../../../framework/common/javascript/syntax.ts';
 import type { BundlePosition } from '../reports.ts';
 
 /** The most iterations of all loops in one event. It is a count, so that it is deterministic. */

@@ -1,21 +1,21 @@
 /** The worker that runs the student's code. No other part of the page evaluates that code. */
-import { Registry } from '../../../../framework/harness/pack/registry.ts';
+import { Registry } from '../../../../framework/pack/registry.ts';
 import type { Repeatable } from '../../../../framework/harness/job/record-run.ts';
 import {
   packForExports,
   partialPlaygroundSpec,
   playgroundSpec,
-} from '../../../../framework/harness/live/playground-spec.ts';
+} from '../../../../framework/loader/live/playground-spec.ts';
 import type { Job, JobReport, TargetInfo } from '../../../../framework/harness/job/job.ts';
-import type { JobWatch } from '../../../../framework/harness/load/target.ts';
+import type { JobWatch } from '../../../../framework/loader/load/target.ts';
 import { consoleText } from '../../../../framework/harness/run/traced-console.ts';
 import { shrinkForReport } from '../../../../framework/harness/shrink/shrink-run.ts';
 import { shrinkingText } from '../../../../framework/report/text/smaller-run.ts';
-import type { Bundle } from '../../../../framework/harness/user-code/compile.ts';
-import { UserCodeError } from '../../../../framework/harness/judge/user-code-error.ts';
-import { describeCode } from '../../../../framework/harness/user-code/user-code.ts';
+import type { Bundle } from '../../../../framework/loader/user-code/compile.ts';
+import { UserCodeError } from '../../../../framework/common/user-code-error.ts';
+import { describeCode } from '../../../../framework/loader/user-code/user-code.ts';
 import { handleRequest } from '../../../../framework/report/live/handle-request.ts';
-import { playedTarget } from '../../../../framework/harness/live/played-target.ts';
+import { playedTarget } from '../../../../framework/loader/live/played-target.ts';
 import type { LocalRequest, WorkerReply } from '../../../../framework/report/live/protocol.ts';
 import { Trace, type Monitor } from '../../../../sim/index.ts';
 import { placeInBundle } from '../bundle-place.ts';
@@ -25,7 +25,7 @@ import { LiveOutput } from './live-output.ts';
 import { loadCode, loadTarget, registry, type TargetCode } from './load.ts';
 import { ENDLESS_CODE, lastStatement, resetLoopGuard, withoutTimeLimit } from './loop-guard.ts';
 import { outputOf, RecordedRun, withoutCode } from './recorded-run.ts';
-import type { CodeInfo } from '../../../../framework/harness/user-code/code-info.ts';
+import type { CodeInfo } from '../../../../framework/loader/user-code/code-info.ts';
 
 /** The worker reports that it is alive at most this often, in ms. */
 const HEARTBEAT_MS = 1000;

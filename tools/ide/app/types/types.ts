@@ -1,6 +1,6 @@
 /** The worker that runs TypeScript's language service on the student's files. */
 import ts from 'typescript';
-import { CONSOLE_TYPES } from '../../../../framework/harness/user-code/console-types.ts';
+import { CONSOLE_TYPES } from '../../../../framework/loader/user-code/console-types.ts';
 import { courseComponents } from '../../../../scenarios/lab-components.ts';
 import type { Files } from '../../page-data.ts';
 import type { Place } from '../reports.ts';

@@ -8,7 +8,7 @@ import {
   ZipReader,
   ZipWriter,
 } from '@zip.js/zip.js/lib/zip-core-native.js';
-import { SOURCE_PATH } from '../../../../framework/harness/files/source-path.ts';
+import { SOURCE_PATH } from '../../../../framework/definitions/files/source-path.ts';
 import type { Files } from '../../page-data.ts';
 import { isSource } from '../paths.ts';
 

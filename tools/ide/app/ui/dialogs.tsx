@@ -1,7 +1,7 @@
 /** The page's dialogs. The state says which of them is open. */
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { SOURCE_PATH } from '../../../../framework/harness/files/source-path.ts';
+import { SOURCE_PATH } from '../../../../framework/definitions/files/source-path.ts';
 import { useStore } from '../../../viewer/app/hooks.ts';
 import { isSource } from '../paths.ts';
 import { isReadOnly } from './editor.ts';

@@ -1,7 +1,7 @@
 /** The bar with the labs and their progress, and the actions on the whole project. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { groupBy } from '../../../../framework/harness/group-by.ts';
+import { groupBy } from '../../../../framework/common/group-by.ts';
 import { useStore } from '../../../viewer/app/hooks.ts';
 import type { Unit } from '../../page-data.ts';
 import type { Ide } from './ide.ts';

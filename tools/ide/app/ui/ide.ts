@@ -1,5 +1,5 @@
 /** Holds the state of the page, and changes the files and the open part. */
-import type { SentFailure } from '../../../../framework/harness/files/sent-failure-file.ts';
+import type { SentFailure } from '../../../../framework/definitions/files/sent-failure-file.ts';
 import { Store } from '../../../viewer/app/store.ts';
 import { EXERCISE, type Assets, type Files, type PageData } from '../../page-data.ts';
 import type { Place } from '../reports.ts';

@@ -5,9 +5,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { OpenTest } from '../../../grade/run-test.ts';
-import type { RunResult } from '../../../../framework/harness/judge/result.ts';
-import { UserCodeError } from '../../../../framework/harness/judge/user-code-error.ts';
-import { stubsIn } from '../../../../framework/harness/user-code/stubs.ts';
+import type { RunResult } from '../../../../framework/definitions/judge/result.ts';
+import { UserCodeError } from '../../../../framework/common/user-code-error.ts';
+import { stubsIn } from '../../../../framework/loader/user-code/stubs.ts';
 import { packs, testsOf } from '../../packs.ts';
 import type { Assets, Files, PageData, Unit } from '../../page-data.ts';
 import { Rounds } from '../grader/rounds.ts';

@@ -2,11 +2,11 @@
  * The state of the page, and the facts that follow from it. Every result is stored with the code
  * that it describes, so whether it still holds is computed, and never has to be updated.
  */
-import { VERSION } from '../../../../framework/harness/define/version.ts';
-import type { HandoutRule } from '../../../../framework/harness/define/handout-rule.ts';
-import type { SentFailure } from '../../../../framework/harness/files/sent-failure-file.ts';
-import type { Plan } from '../../../../framework/harness/define/plan.ts';
-import type { RunResult } from '../../../../framework/harness/judge/result.ts';
+import { VERSION } from '../../../../framework/common/version.ts';
+import type { HandoutRule } from '../../../../framework/definitions/define/handout-rule.ts';
+import type { SentFailure } from '../../../../framework/definitions/files/sent-failure-file.ts';
+import type { Plan } from '../../../../framework/definitions/define/plan.ts';
+import type { RunResult } from '../../../../framework/definitions/judge/result.ts';
 import { fnv1a } from '../../../../sim/random/fnv-1a.ts';
 import type { Files, PageData, Unit } from '../../page-data.ts';
 import { folderOf, projectPath, spellingsOf } from '../paths.ts';

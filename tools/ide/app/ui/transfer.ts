@@ -1,5 +1,5 @@
 /** Moves work into and out of the page: a project as a zip, and a failure as one JSON file. */
-import type { SentFailure } from '../../../../framework/harness/files/sent-failure-file.ts';
+import type { SentFailure } from '../../../../framework/definitions/files/sent-failure-file.ts';
 import { download } from '../../../viewer/parts/download.ts';
 import { EXERCISE, EXERCISE_SCENARIO, type Files } from '../../page-data.ts';
 import type { Ide } from './ide.ts';

@@ -1,11 +1,6 @@
 /** Assigns the vertices of graphs and trees to columns and rows. */
-import { groupBy } from '../../../../framework/harness/group-by.ts';
-import type {
-  Graph,
-  GraphEdge,
-  GraphVertex,
-  Tree,
-} from '../../../../framework/harness/pack/panels.ts';
+import { groupBy } from '../../../../framework/common/group-by.ts';
+import type { Graph, GraphEdge, GraphVertex, Tree } from '../../../../framework/pack/panels.ts';
 
 export interface PlacedVertex extends GraphVertex {
   readonly column: number;

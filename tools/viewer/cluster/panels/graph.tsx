@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import type { Graph, Tree } from '../../../../framework/harness/pack/panels.ts';
+import type { Graph, Tree } from '../../../../framework/pack/panels.ts';
 import { fitted, styleClass, textWidth } from '../drawing.ts';
 import type { Box } from '../layout.ts';
 import { placeGraph, placeTree, type PlacedGraph, type PlacedVertex } from './graph-layout.ts';

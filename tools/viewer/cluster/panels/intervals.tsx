@@ -1,9 +1,5 @@
 import type { VNode } from 'preact';
-import type {
-  IntervalBar,
-  IntervalRow,
-  TimeIntervals,
-} from '../../../../framework/harness/pack/panels.ts';
+import type { IntervalBar, IntervalRow, TimeIntervals } from '../../../../framework/pack/panels.ts';
 import { niceStep } from '../../time/ticks.ts';
 import { styleClass, textWidth } from '../drawing.ts';
 import type { Point } from '../layout.ts';

@@ -10,7 +10,7 @@ import type {
   ShardOwners,
   Tree,
   TreeItem,
-} from '../../../../framework/harness/pack/panels.ts';
+} from '../../../../framework/pack/panels.ts';
 import { styleClass } from '../drawing.ts';
 import { markClass, type PanelProps } from './panel-props.ts';
 

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
-import type { LogGrid, LogRow } from '../../../../framework/harness/pack/panels.ts';
-import type { PanelHighlight } from '../../../../framework/harness/pack/lesson.ts';
+import type { LogGrid, LogRow } from '../../../../framework/pack/panels.ts';
+import type { PanelHighlight } from '../../../../framework/pack/lesson.ts';
 import { fitted, styleClass, textWidth } from '../drawing.ts';
 import { Empty } from './lists.tsx';
 import type { PanelProps } from './panel-props.ts';

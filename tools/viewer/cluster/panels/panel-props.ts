@@ -1,4 +1,4 @@
-import type { PanelHighlight } from '../../../../framework/harness/pack/lesson.ts';
+import type { PanelHighlight } from '../../../../framework/pack/lesson.ts';
 
 /** The props of a component that draws one view of the system's state, such as a log or a table. */
 export interface PanelProps<Content> {

@@ -1,6 +1,6 @@
 import type { RefObject, VNode } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { PanelKind } from '../../../../framework/harness/pack/panels.ts';
+import type { PanelKind } from '../../../../framework/pack/panels.ts';
 import type { ClusterPanel } from '../../../../framework/report/cluster/cluster-data.ts';
 import { useStore, useValues } from '../../app/hooks.ts';
 import { useSize } from '../drawing.ts';

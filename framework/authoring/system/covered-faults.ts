@@ -1,0 +1,39 @@
+/** Works out under which further faults the code of a system's run has promised progress. */
+import { PlanError } from '../../../sim/index.ts';
+import { faultFamilies, type FaultFamily } from '../../definitions/define/cluster.ts';
+import type { Tester } from '../../definitions/define/tester.ts';
+import type { ResolvedSystem } from './cluster.ts';
+import { brokenDeclarations } from './declared-assumptions.ts';
+
+/** @throws PlanError if the system or the code under test declares an unknown family */
+export function coveredFamilies(
+  { cluster, isBuiltIn }: ResolvedSystem,
+  t: Tester<unknown, object>,
+): FaultFamily[] {
+  const { plan, hasReplacedLayers, hasKnownCode } = t;
+  // A user's scenario that extends a built-in one can have the user's code as its own layers.
+  const isSolution = hasKnownCode !== true && (hasReplacedLayers === true || isBuiltIn === true);
+  // The handouts of the built-in systems promise none of the families.
+  const ofBuiltIn = isSolution ? [] : (cluster?.covers ?? faultFamilies);
+  const layers = Object.entries(isSolution ? t.declaredLayers() : {}) as [string, unknown][];
+  const declared = [
+    ...(isBuiltIn === true ? ofBuiltIn : familiesOf('cluster', cluster)),
+    ...layers.flatMap(([name, layer]) => familiesOf(name, layer)),
+  ];
+  const withoutClocks = { ...plan, faults: plan.faults.filter(({ kind }) => kind !== 'clock') };
+  const breaksClocks =
+    brokenDeclarations(plan, cluster).length > brokenDeclarations(withoutClocks, cluster).length;
+  return declared.filter((family) => family !== 'clocks' || !breaksClocks);
+}
+
+function familiesOf(name: string, owner: unknown): readonly FaultFamily[] {
+  const { covers = [] } = (owner ?? {}) as { readonly covers?: unknown };
+  // An object of rules may well have a method of this name.
+  if (typeof covers === 'function') return [];
+  if (Array.isArray(covers) && covers.every((one) => faultFamilies.includes(one as FaultFamily)))
+    return covers as FaultFamily[];
+  const valid = faultFamilies.map((family) => `'${family}'`).join(', ');
+  throw new PlanError(
+    `${name}.covers: expected a list with any of ${valid}, not ${JSON.stringify(covers)}`,
+  );
+}

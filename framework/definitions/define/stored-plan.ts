@@ -1,0 +1,183 @@
+/**
+ * Opens the plans and links of earlier releases. This module changes only their data. They then run
+ * in today's simulator, and no other module may ask which release has made a plan.
+ */
+import { z } from 'zod';
+import { canonicalJson } from '../../../sim/network/canonical-json.ts';
+import { isConcrete } from '../../../sim/faults/target.ts';
+import type { ExperimentIdentity, Json, JsonObject, OldPlan, Plan } from './plan.ts';
+import type { Scenario } from './scenario.ts';
+import { VERSION } from '../../common/version.ts';
+
+/** The last release that has changed the run of a stored plan. Raise it with each such change. */
+export const SAME_RUNS_SINCE = '0.18.0';
+
+/** Before this release, a crash of known nodes without a time started at 0 s under any load. */
+const LATE_CRASHES_SINCE = '0.21.0';
+
+/** Parameters that were added in a release, and the values that give the run without them. */
+const FORMER_DEFAULTS: readonly (readonly [until: string, scenarios: RegExp, JsonObject])[] = [
+  ['0.5.0', /^raft\//, { polls: true }],
+  ['0.5.0', /^(raft|kvraft|shardkv)\/(?!hour)/, { persister: 'files' }],
+  ['0.8.0', /^(kvraft|shardkv)\//, { load: 'steady' }],
+  ['0.12.0', /^farm\//, { rejoins: false }],
+];
+
+/** Settings that no longer exist, with the value that describes today's behaviour. */
+const RETIRED: ReadonlyMap<string, Json> = new Map<string, Json>([
+  ['adaptsRetries', true],
+  ['adaptsTimeouts', true],
+  ['crashInReduce', true],
+  ['fastSaves', true],
+  ['followerMayLag', true],
+  ['lateReplies', true],
+  ['numbersChanges', true],
+  ['revision', 2],
+  ['usesLateEpochs', true],
+]);
+
+type StoredScenario = Pick<
+  Scenario,
+  'name' | 'params' | 'formerDefaults' | 'sizes' | 'lighterParams'
+>;
+
+/** Returns a stored plan as today's version would write it, and why it is old, if it is. */
+export function openPlan(scenario: StoredScenario, stored: Plan): { plan: Plan; old?: OldPlan } {
+  const { faultlab, experiment, otherOptions } = stored;
+  const migrated = <T extends Pick<Plan, 'params'>>(part: T): T => ({
+    ...part,
+    params: withoutRetired(scenario, part.params),
+  });
+  const former = { ...scenario.formerDefaults, ...formerDefaults(scenario, faultlab) };
+  const plan = migrated({
+    ...stored,
+    faultlab: VERSION,
+    params: { ...former, ...stored.params },
+    ...(experiment && { experiment: migrated(experiment) }),
+    ...(otherOptions && { otherOptions: migrated(otherOptions) }),
+  });
+  const isOld = isBefore(faultlab, SAME_RUNS_SINCE);
+  const retired = filtered(
+    stored.params,
+    (name, value) => isRetired(scenario, name) && value !== RETIRED.get(name),
+  );
+  if (!isOld && Object.keys(retired).length === 0) return { plan };
+  const params = filtered(plan.params, (name, value) => isChosen(scenario, name, value));
+  return { plan, old: { ...(isOld && { faultlab }), retired, params } };
+}
+
+/** Moves the two retired settings that were fields of a plan's JSON into its parameters. */
+export function withRetiredAsParams(stored: unknown): unknown {
+  if (typeof stored !== 'object' || stored === null || Array.isArray(stored)) return stored;
+  const { fastSaves, adaptsTimeouts, ...plan } = stored as JsonObject;
+  if (fastSaves !== false && adaptsTimeouts !== false) return plan;
+  const retired = filtered({ fastSaves, adaptsTimeouts } as JsonObject, (_, on) => on === false);
+  return { ...plan, params: { ...retired, ...(plan['params'] as JsonObject) } };
+}
+
+/** The field in which the run spec of an old link records the version that has first shared it. */
+export interface LinkOrigin {
+  /** The version that has first shared the run. Default: the current version. */
+  readonly faultlab?: string | undefined;
+}
+
+type LinkedSpec = LinkOrigin & { readonly experiment?: ExperimentIdentity | undefined };
+
+/**
+ * Records in a link's spec that it is old, so that it still says so when it is shared again.
+ * @param sharedBy the version that has written the link
+ */
+export function withOrigin<S extends LinkedSpec>(spec: S, sharedBy: string): S {
+  // Before specs had a version, two flags marked those that had been shared again.
+  const { hasFormerDefaults, fastSaves, ...others } = spec as S & JsonObject;
+  const flagged = hasFormerDefaults === true ? '0.4.0' : fastSaves === false ? '0.11.0' : undefined;
+  const faultlab = spec.faultlab ?? flagged ?? sharedBy;
+  const isOld =
+    isBefore(faultlab, SAME_RUNS_SINCE) || oldCrashesOf({ ...spec, faultlab }).some(isUntimed);
+  return { ...others, ...(isOld && { faultlab }) } as S;
+}
+
+/**
+ * Draws the plan of a link, which omits the parameters that had their default when it was shared.
+ * @param draw draws today's plan with the given parameters and experiment
+ */
+export function drawLinkedPlan(
+  scenario: StoredScenario,
+  spec: LinkedSpec,
+  params: JsonObject,
+  draw: (params: JsonObject, experiment: ExperimentIdentity | undefined) => Plan,
+): Plan {
+  const { faultlab = VERSION } = spec;
+  // A scenario's own `formerDefaults` have no version, but that field is as old as 0.5.0.
+  const own = isBefore(faultlab, '0.5.0') && scenario.formerDefaults;
+  const given = { ...own, ...formerDefaults(scenario, faultlab), ...params };
+  const drawWith = (experiment: LinkedSpec['experiment']): Plan =>
+    draw(withoutRetired(scenario, given), experiment);
+  const plan = drawWith(withCrashTimes(spec, drawWith));
+  return { ...plan, faultlab, params: { ...given, ...plan.params } };
+}
+
+/** Returns a link's experiment, in which each crash that used to start at 0 s says so. */
+function withCrashTimes(
+  spec: LinkedSpec,
+  draw: (experiment: ExperimentIdentity) => Plan,
+): ExperimentIdentity | undefined {
+  const { experiment } = spec;
+  const crashes = oldCrashesOf(spec);
+  if (experiment === undefined || !crashes.some(isUntimed)) return experiment;
+  const crashing = (crash: string[]): ExperimentIdentity => ({
+    ...experiment,
+    settings: { ...experiment.settings, crash },
+  });
+  // A role that is chosen during the run has always started later.
+  const hasKnownNodes = (text: string): boolean =>
+    draw(crashing([text])).faults.some((one) => one.kind === 'crash' && isConcrete(one.node));
+  return crashing(crashes.map((one) => (isUntimed(one) && hasKnownNodes(one) ? `${one}@0s` : one)));
+}
+
+function oldCrashesOf({ faultlab = VERSION, experiment }: LinkedSpec): readonly string[] {
+  return isBefore(faultlab, LATE_CRASHES_SINCE) ? (experiment?.settings['crash'] ?? []) : [];
+}
+
+function isUntimed(crash: string): boolean {
+  return crash !== 'random' && !crash.includes('@');
+}
+
+/** Returns a number that orders releases. Text that is not a version counts as the newest. */
+function rankOf(version: string): number {
+  const [, major, minor] = /^(\d+)\.(\d+)\./.exec(version) ?? [];
+  return major === undefined ? Infinity : 1000 * Number(major) + Number(minor);
+}
+
+function isBefore(version: string, release: string): boolean {
+  return rankOf(version) < rankOf(release);
+}
+
+function formerDefaults({ name, params }: StoredScenario, version: string): JsonObject {
+  const values = FORMER_DEFAULTS.filter(
+    ([until, scenarios]) => isBefore(version, until) && scenarios.test(name),
+  ).flatMap(([, , former]) => Object.entries(former));
+  return Object.fromEntries(values.filter(([key]) => key in params.shape));
+}
+
+function isRetired({ params }: StoredScenario, name: string): boolean {
+  return RETIRED.has(name) && !(name in params.shape);
+}
+
+function withoutRetired(scenario: StoredScenario, params: JsonObject): JsonObject {
+  return filtered(params, (name) => !isRetired(scenario, name));
+}
+
+/** Returns true if a value is neither today's default nor one that shrinking may have set. */
+function isChosen(scenario: StoredScenario, name: string, value: Json): boolean {
+  const { params, sizes = [], lighterParams = [] } = scenario;
+  const field = params.shape[name];
+  const usual = field && z.safeParse(field, undefined).data;
+  if (sizes.includes(name) && Number(value) < Number(usual)) return false;
+  const unchosen = [usual, ...lighterParams.map((lighter) => lighter[name])];
+  return unchosen.every((one) => canonicalJson(one) !== canonicalJson(value));
+}
+
+function filtered(values: JsonObject, keeps: (name: string, value: Json) => boolean): JsonObject {
+  return Object.fromEntries(Object.entries(values).filter(([name, value]) => keeps(name, value)));
+}

@@ -1,0 +1,240 @@
+/** Checks a history file's operations. The `check` command and the check page share this code. */
+import {
+  allIsolationLevels,
+  type AnyIsolationLevel,
+  type AnyModel,
+  checkConsistency,
+  checkOperations,
+  type CheckResult,
+  checkTransactions,
+  type CheckVerdict,
+  type ConsistencyLevel,
+  consistencyLevels,
+  describeCall,
+  effectOfFailed,
+  hasConsistencyLevels,
+  type HistoryLineMetadata,
+  type HistoryWarning,
+  isPending,
+  type LevelLimits,
+  type LevelResult,
+  listAppendModel,
+  type MinimalHistory,
+  minimise,
+  type Operation,
+  rwRegisterModel,
+  type TransactionOperation,
+  type TransactionOptions,
+} from '../../../porcupine-ts/index.ts';
+import type { Verdict } from '../define/verdict.ts';
+import { withoutStaleShortcuts } from '../../../porcupine-ts/model/built-in.ts';
+import { readHistory } from '../../../porcupine-ts/reading/read-history.ts';
+import { type Coverage, describeUnread } from '../../../porcupine-ts/reading/unchecked.ts';
+import { INITIAL_CLIENT } from '../../../porcupine-ts/history/operation.ts';
+import { tiesOf } from '../../../porcupine-ts/history/client-ties.ts';
+
+type History = readonly Operation<unknown, unknown>[];
+
+/** A history to check, and how to check it. */
+export interface HistoryRequest extends Pick<TransactionOptions, 'initialValueOf'> {
+  readonly model: AnyModel;
+  readonly history: History;
+  /** The operations that are recorded as having had no effect. */
+  readonly failed: History;
+  /**
+   * The size of the complete history, and a function that builds it. Set only if `history` omits
+   * the keys that are already known to be linearizable.
+   */
+  readonly whole?:
+    | (Readonly<Record<'operations' | 'partitions' | 'pending', number>> & { build(): History })
+    | undefined;
+  /** The consistency level to check (see {@link levelsOf}). Default: the model's strongest. */
+  readonly level?: string | undefined;
+  readonly algorithm: 'auto' | 'search';
+  /**
+   * Returns the search limits, such as the maximum number of steps. It is called again before each
+   * search.
+   */
+  limits(): LevelLimits;
+}
+
+/** The result for the consistency or isolation levels of a history. */
+export interface HistoryLevels extends LevelResult {
+  /** The checked operations. The operation indexes in this result refer to this list. */
+  readonly operations: History;
+}
+
+/** A history together with the result of checking it. */
+export interface HistoryOutcome {
+  readonly model: AnyModel;
+  readonly history: History;
+  /** The consistency or isolation level that the user asked for. `verdict` refers to this level. */
+  readonly requested: string;
+  readonly verdict: Verdict;
+  /** The operation without a result or a key, if that is why the verdict is `unknown`. */
+  readonly gap: HistoryWarning | undefined;
+  /** The number of operations whose outcome is unknown. They are part of `result.operations`. */
+  readonly pending: number;
+  /** The number of operations that had no effect. They are not part of `result.operations`. */
+  readonly failed: number;
+  /** The result for linearizability, or for the requested level if the history has transactions. */
+  readonly result: CheckResult<unknown, unknown>;
+  /** The smallest set of results that contradict linearizability, if there is such a set. */
+  readonly minimal: MinimalHistory<unknown, unknown> | undefined;
+  /**
+   * The results for all consistency or isolation levels. Undefined if the model has only one level,
+   * or if only the requested level was checked.
+   */
+  readonly levels: HistoryLevels | undefined;
+}
+
+/**
+ * The maximum number of operations for which all consistency levels are checked. A longer history
+ * is checked only for the requested level.
+ */
+export const MAX_OPERATIONS_FOR_LEVELS = 200_000;
+
+const VERDICTS = { ok: 'pass', illegal: 'violation', unknown: 'unknown' } as const;
+
+/** Returns the levels that a model's histories can be checked for, starting with the strongest. */
+export function levelsOf(model: AnyModel): readonly string[] {
+  if (isTransactional(model)) return allIsolationLevels;
+  return hasConsistencyLevels(model) ? consistencyLevels : ['linearizable'];
+}
+
+/** Returns true if the model's operations are transactions. */
+export function isTransactional(model: AnyModel): boolean {
+  return model === listAppendModel || model === rwRegisterModel;
+}
+
+/** Checks the requested level, and determines the strongest level that holds. */
+export function checkHistory(request: HistoryRequest): HistoryOutcome {
+  const { model, history, whole, level: requested = levelsOf(model)[0]! } = request;
+  const { result, levels } = isTransactional(model)
+    ? checkIsolation(request, requested as AnyIsolationLevel)
+    : checkLevels(request, requested as ConsistencyLevel);
+  const decided: CheckVerdict = levels?.verdicts[requested] ?? result.verdict;
+  const { violation } = result;
+  const minimal =
+    violation && !isTransactional(model) ? minimise(model, history, violation) : undefined;
+  const { partitions } = whole ?? result;
+  const explained = minimal === undefined ? result : withPossibleCause(request, result, minimal);
+  const { operations: read, coverage } = readHistory(model, history);
+  // The keys that `history` omits have results, all of which were checked.
+  const isVacuous = decided !== 'illegal' && whole === undefined && coverage.checked === 0;
+  const gap = decided === 'ok' && !isVacuous ? gapIn(history, coverage) : undefined;
+  const recorded = history.filter(({ clientId }) => clientId !== INITIAL_CLIENT);
+  return {
+    model: withoutStaleShortcuts(model),
+    history,
+    requested,
+    verdict: isVacuous ? 'vacuous' : gap === undefined ? VERDICTS[decided] : 'unknown',
+    gap,
+    pending: whole?.pending ?? read.filter(isPending).length,
+    failed: request.failed.length,
+    result: { ...explained, operations: whole?.operations ?? recorded.length, partitions },
+    minimal,
+    // A level is not known to hold if the gap could hide its violation.
+    levels: gap === undefined ? levels : undefined,
+  };
+}
+
+/** Describes the first completed operation in which a violation could hide, and the remedy. */
+function gapIn(history: History, { unread, keyless }: Coverage): HistoryWarning | undefined {
+  if (unread !== undefined) {
+    const remedy = 'Record the result, or make the operation pending if it had no reply';
+    return {
+      line: lineOf(history[unread.index]!),
+      message: `${describeUnread(unread)}. ${remedy}`,
+    };
+  }
+  if (keyless === undefined) return undefined;
+  const message = 'the operation has no key, although other operations have one. Record its key';
+  return { line: lineOf(history[keyless]!), message };
+}
+
+type Results = Pick<HistoryOutcome, 'result' | 'levels'>;
+
+function checkLevels(request: HistoryRequest, level: ConsistencyLevel): Results {
+  const { model, history, whole, algorithm, limits } = request;
+  const size = whole?.operations ?? history.length;
+  // The verdict depends only on the requested consistency level. The other levels are checked just
+  // for the report, so their searches get a low step limit.
+  const smallBudget = (): LevelLimits => {
+    const { maxSteps = Infinity, ...others } = limits();
+    return { ...others, maxSteps: Math.min(maxSteps, 1_000_000 + 20 * size) };
+  };
+  const isStrongest = level === 'linearizable';
+  const result = checkOperations(model, history, {
+    closedMaybe: true,
+    ...(isStrongest ? limits() : smallBudget()),
+    algorithm,
+  });
+  const isSmall = size <= MAX_OPERATIONS_FOR_LEVELS;
+  if (isStrongest && !(result.verdict === 'illegal' && isSmall && hasConsistencyLevels(model))) {
+    return { result, levels: undefined };
+  }
+  const operations = whole?.build() ?? history;
+  // With tied timestamps, even a linearizable history needs a search for the requested level.
+  const isTied = result.verdict === 'ok' && tiesOf(operations).length > 0;
+  let levels =
+    isSmall && !isTied
+      ? checkConsistency(model, operations, { ...smallBudget(), linearizability: result })
+      : undefined;
+  if (levels === undefined || (levels.verdicts[level] === 'unknown' && levels.steps > 0)) {
+    const linearizability = result.verdict === 'unknown' ? undefined : result;
+    levels = checkConsistency(model, operations, { ...limits(), level, linearizability });
+  }
+  return {
+    result,
+    levels: { ...levels, verdict: levels.verdicts[level] ?? 'unknown', operations },
+  };
+}
+
+function checkIsolation(request: HistoryRequest, level: AnyIsolationLevel): Results {
+  const { model, initialValueOf, limits } = request;
+  const history = request.history as readonly TransactionOperation[];
+  const failed = request.failed as readonly TransactionOperation[];
+  const options = { ...limits(), level, failed, initialValueOf };
+  const levels = checkTransactions(model as typeof listAppendModel, history, options);
+  const { verdict, steps, anomalies, unchecked } = levels;
+  const result = {
+    verdict,
+    steps,
+    partitions: 1,
+    operations: history.length,
+    ...(unchecked && { unchecked }),
+  };
+  const all = { ...levels, operations: [...history, ...failed] };
+  if (verdict !== 'illegal') return { result, levels: all };
+  const { kind, reason, operations: involved } = anomalies[0]!;
+  const operations = involved.filter((index) => index < history.length);
+  const index = operations[0]!;
+  const partition = { partition: undefined, partitionOperations: history.length };
+  const violation = { ...partition, index, operation: history[index]!, operations, kind, reason };
+  return { result: { ...result, violation }, levels: all };
+}
+
+/**
+ * Adds to the reason for a violation that an operation that is recorded as failed would explain it,
+ * if there is exactly one. The history cannot show whether that is the real cause.
+ */
+function withPossibleCause(
+  { model, failed }: HistoryRequest,
+  result: CheckResult<unknown, unknown>,
+  minimal: MinimalHistory<unknown, unknown>,
+): CheckResult<unknown, unknown> {
+  const { violation } = result;
+  const culprit = effectOfFailed(model, minimal, failed);
+  if (violation === undefined || culprit === undefined) return result;
+  const reason =
+    `${violation.reason}. One possible cause is that an operation took effect although it is ` +
+    `recorded as failed: client ${String(culprit.clientId)}: ${describeCall(model, culprit)} ` +
+    `(line ${lineOf(culprit)})`;
+  return { ...result, violation: { ...violation, kind: 'effect of a failed operation', reason } };
+}
+
+/** Returns the line of the file that an operation was read from. */
+export function lineOf({ metadata }: Operation<unknown, unknown>): number {
+  return (metadata as HistoryLineMetadata).line;
+}

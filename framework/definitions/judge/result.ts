@@ -1,0 +1,226 @@
+import type { OldPlan } from '../define/plan.ts';
+import type { UntriedFaults } from '../define/auto-faults.ts';
+import type { SearchExtent } from '../define/search-extent.ts';
+import { shortenMiddle } from '../../common/shorten.ts';
+import type { Subject } from '../../../sim/index.ts';
+import type { HandoutRule } from '../define/handout-rule.ts';
+import type { Latencies } from '../define/latency.ts';
+import type { Place, StoryLine, Verdict, ViolationClass } from '../define/verdict.ts';
+import type { IgnoredAdvice } from '../define/check-class.ts';
+import type { Measurements } from '../measure/measurements.ts';
+import type { Availability } from './availability.ts';
+import type { Overload } from './overload.ts';
+import type { Wait } from './wait.ts';
+import type { TableRow } from '../define/tester.ts';
+
+/**
+ * The activity counter that is set if many replies arrived after the network profile's default
+ * timeout. The caller may be unaware of that timeout, so reports print a warning.
+ */
+export const ANSWERED_LATE = 'answered after the time-out';
+
+/** The item of {@link RunResult.unmet} for a run that has used only the reference. */
+export const UNUSED_CODE: string =
+  'the code under test did not run, because the scenario uses none of its exports; ' +
+  'choose a scenario of the lab or system that it implements';
+
+/** Returns the item of {@link RunResult.unmet} for a fault that the user has asked for. */
+export function unmetFault(name: string): string {
+  return `the fault "${name}" had no effect; change its time or its target, or run for longer`;
+}
+
+/** The item of {@link RunResult.unchecked} for a scenario that has ended its faults at once. */
+export const HEALED_AT_START = "the plan's faults, because t.heal() ended them at 0 ms";
+
+/** Returns the unmet items of a run that was meant to have faults, such as a run of a search. */
+export function unmetWithFaults({
+  unmet = [],
+  unchecked = [],
+}: Pick<RunResult, 'unmet' | 'unchecked'>): readonly string[] {
+  const text = 'the faults were not tested, because t.heal() ended them at 0 ms; call it later';
+  return unchecked.includes(HEALED_AT_START) && !unmet.includes(text) ? [...unmet, text] : unmet;
+}
+
+/** The result of a run as plain data. `--json` prints it as one line. */
+export interface RunResult {
+  readonly format: 1;
+  readonly scenario: string;
+  /** The name and the settings of the run's experiment, such as `kvraft --loss 10%`. */
+  readonly experiment?: string | undefined;
+  readonly seed: string;
+  readonly verdict: Verdict;
+  readonly expected: Verdict;
+  /** ID of the known bug that was enabled with `--bug`. Sweeps report it in their summary. */
+  readonly bug?: string | undefined;
+  /** The title and the file of `bug`. */
+  readonly bugDescription?: BugDescription | undefined;
+  readonly class?: ViolationClass | undefined;
+  /** The stable name of the check that failed, which stays the same if the check is reworded. */
+  readonly check?: string | undefined;
+  /** The current name of the check that failed, as reports print it. */
+  readonly checkTitle?: string | undefined;
+  /** The rule of a lab's handout that the failed check enforces, if there is exactly one. */
+  readonly rule?: HandoutRule | undefined;
+  readonly signature?: string | undefined;
+  /** The way in which the check has failed, if the check distinguishes several. */
+  readonly failureKind?: string | undefined;
+  readonly reason?: string | undefined;
+  /** The data that the failure is about, if the check has named it. */
+  readonly subject?: Subject | undefined;
+  /** Number of the event at which the failure was detected. */
+  readonly event?: number | undefined;
+  readonly place?: Place | undefined;
+  /** The place as text, such as `s4#2 at 1.500000 s`. */
+  readonly where?: string | undefined;
+  readonly stack?: string | undefined;
+  readonly story?: readonly StoryLine[] | undefined;
+  /** Background on the failure, such as the strongest consistency level that still holds. */
+  readonly note?: string | undefined;
+  /** The strategy with which a search has chosen the faults of a failed run. */
+  readonly strategy?: string | undefined;
+  readonly digest: string;
+  /** A hash of the lines that Node.js programs printed, which `digest` does not cover. */
+  readonly outputDigest?: string | undefined;
+  /**
+   * A hash of the Node.js programs and the copied files that nodes loaded during the run. The code
+   * hash in the plan covers only the code that is loaded before the run.
+   */
+  readonly programsHash?: string | undefined;
+  /** The hash of each of those programs and files. Another seed may load others. */
+  readonly programs?: Readonly<Record<string, string>> | undefined;
+  /** The advice that the code did not follow. Reports print it only if the run has failed. */
+  readonly advice?: readonly IgnoredAdvice[] | undefined;
+  /** Problems that did not decide the verdict, such as uncaught exceptions with their stacks. */
+  readonly warnings?: readonly string[] | undefined;
+  readonly events: number;
+  /** Virtual time at the end, in ms. */
+  readonly simMs: number;
+  /** Wall-clock duration in ms. This is the only field that differs between runs of one seed. */
+  readonly wallMs: number;
+  readonly operations: number;
+  /** Number of requests, replies and one-way messages, lost or not. Absent before 0.12.0. */
+  readonly sent?: number | undefined;
+  /** Number of replies among `sent`. */
+  readonly replies?: number | undefined;
+  /** `sent` without the replies. Only results from before 0.21.0 have it, and no `replies`. */
+  readonly messages?: number | undefined;
+  /** Number of RPCs. */
+  readonly calls: number;
+  /** Total size of RPC arguments, one-way messages and delivered replies. */
+  readonly bytes: number;
+  /** Total size of the writes to all disks. Set only for an experiment. */
+  readonly bytesSaved?: number | undefined;
+  /**
+   * The call times of the operations that returned, by operation name. With `measured`, they cover
+   * the calls that started in the measured time.
+   */
+  readonly latency: Latencies;
+  /** How the service fared. Set only for an experiment that has passed. */
+  readonly measured?: Measurements | undefined;
+  /** Counters of crashes, lost messages and whatever the scenario counts. */
+  readonly activity: Readonly<Record<string, number>>;
+  /** The rows that the scenario added with {@link Tester.row}. */
+  readonly table?: readonly TableRow[] | undefined;
+  /** How often each probe was hit. */
+  readonly probes: Readonly<Record<string, number>>;
+  /** The sums of `env.count`, and the hits of the probes that the scenario does not declare. */
+  readonly counts?: Readonly<Record<string, number>> | undefined;
+  /**
+   * The names of the coverage probes that this run's plan is able to reach. Undefined if it can
+   * reach all probes.
+   */
+  readonly awaited?: readonly string[] | undefined;
+  /** The faults from `--faults` or an experiment that had no effect in this run. */
+  readonly idleFaults?: readonly string[] | undefined;
+  /** The known reasons why the `idleFaults` had no effect, by their names. */
+  readonly idleReasons?: Readonly<Record<string, string>> | undefined;
+  /** True if no fault, crash or lost message occurred. Not set for the labs' scripted tests. */
+  readonly isFaultless?: true | undefined;
+  /** True if the user chose the settings, and none of the run's faults met an operation. */
+  readonly isUndisturbed?: true | undefined;
+  /** True for an experiment in which no operation completed before the run healed. */
+  readonly isUnserved?: true | undefined;
+  /** The parameters that have shaped the figures of a passing experiment. */
+  readonly settings?: Readonly<Record<string, string | number>> | undefined;
+  /** The sizes, time and profiles of a passing experiment, by the names of their options. */
+  readonly setup?: Readonly<Record<string, string | number>> | undefined;
+  /** The main checks of a passing run, and the number of all its checks and invariants. */
+  readonly checked?: { readonly main: readonly string[]; readonly count: number } | undefined;
+  /**
+   * The longest wait in the whole run, under whatever faults, which `--max-wait` limits. Set only
+   * for a passing experiment. Unlike `measured.longestWaitMs`, it does not end at `--time`.
+   */
+  readonly longestWait?: Wait | undefined;
+  /** The worst overload of a run that has passed. A failure describes its overload in `note`. */
+  readonly overload?: Overload | undefined;
+  /** True if a passing run had `--max-wait`, but no client called. */
+  readonly hasNoCalls?: true | undefined;
+  /** How the service fared during its faults. Set only for a pass that has checked that. */
+  readonly availability?: Availability | undefined;
+  /** The reason why a passing run did not have to recover from its faults. */
+  readonly unrecovered?: string | undefined;
+  /** The harsh network profile that ended with the faults, before a passing run recovered. */
+  readonly healedProfile?: string | undefined;
+  /** The assumptions of the protocol that the run has broken, unless its scenario is meant to. */
+  readonly brokenAssumptions?: readonly string[] | undefined;
+  /** The `brokenAssumptions` on which the failed check depends. Correct code may fail it too. */
+  readonly excusingAssumptions?: readonly string[] | undefined;
+  /** The reason why a pass proves nothing. A sweep in which every run has one is `vacuous`. */
+  readonly vacuity?: string | undefined;
+  /** The number of operations of a passing run whose result was not checked, if there are any. */
+  readonly uncheckedResults?: number | undefined;
+  /** True if a check could read none of the results that its model needs. */
+  readonly isUnreadable?: boolean | undefined;
+  /** The checks and layers that a passing run did not use, each with its reason. */
+  readonly unchecked?: readonly string[] | undefined;
+  /**
+   * What the user has asked to be checked or injected, but did not happen in this passing run. A
+   * sweep or a test is `vacuous` if all of its runs list the same item.
+   */
+  readonly unmet?: readonly string[] | undefined;
+  /** Those of `unmet` that are no matter of chance, so that even a single `run` is `vacuous`. */
+  readonly neverMet?: readonly string[] | undefined;
+  /** The user's own invariants that were evaluated in a passing run. Unset if there are none. */
+  readonly heldInvariants?: readonly string[] | undefined;
+  /** The names of the user's invariants that have read a time. */
+  readonly timedInvariants?: readonly string[] | undefined;
+  /** 1 for each situation of `sometimes` that has occurred in the run, and 0 for the others. */
+  readonly situations?: Readonly<Record<string, number>> | undefined;
+  /** The faults that a search has left out. Set only for a seed that has passed a search. */
+  readonly untried?: UntriedFaults | undefined;
+  /** How far the search of this seed got. Set only with `--faults auto`. */
+  readonly search?: SearchExtent | undefined;
+  /** Set if a stored plan may no longer give the run that was saved. */
+  readonly oldPlan?: OldPlan | undefined;
+  /** The command that reproduces the run. */
+  readonly repro: string;
+}
+
+/** Returns true if the run's verdict is the one that its scenario expects. */
+export function isAsExpected(result: RunResult): boolean {
+  return result.verdict === result.expected;
+}
+
+/**
+ * Returns the result of a run that the user has asked for alone. It is `vacuous` if its results
+ * were unreadable, if none of the user's invariants was evaluated, if `--max-wait` had no call to
+ * check, or if it lists something as `neverMet`. Among many runs, one such run passes.
+ */
+export function asSingleRun(result: RunResult): RunResult {
+  const { isUnreadable, hasNoCalls, heldInvariants, neverMet: [reason] = [] } = result;
+  if (isUnreadable || hasNoCalls || heldInvariants?.length === 0)
+    return { ...result, verdict: 'vacuous', reason: result.vacuity };
+  return reason === undefined ? result : { ...result, verdict: 'vacuous', reason };
+}
+
+/** Returns a string of the fields that must be identical every time a plan is run. */
+export function identityOf({ digest, verdict, check, reason, event }: RunResult): string {
+  return JSON.stringify([digest, verdict, check, reason && shortenMiddle(reason), event]);
+}
+
+/** Describes a known bug for a report. */
+export interface BugDescription {
+  readonly title: string;
+  /** The bug's file in Faultlab's repository. Undefined for a bug of a user's pack. */
+  readonly file?: string | undefined;
+}

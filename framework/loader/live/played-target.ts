@@ -1,0 +1,65 @@
+/** Runs a user's code for the playground. */
+import type { Plan, PlanCode } from '../../definitions/define/plan.ts';
+import { recordRun, withoutRecording } from '../../harness/job/record-run.ts';
+import type { Job, JobReport } from '../../harness/job/job.ts';
+import type { JobWatch, ScenarioTarget } from '../load/target.ts';
+import type { LoadedCode } from './execute-spec.ts';
+import { MOVE_ID } from '../../pack/moves.ts';
+
+interface PlayOptions {
+  /** True if the scenario is the user's own. */
+  readonly isScenarioFile: boolean;
+  /** True to leave the source code and its recorded values out of a failed run. */
+  readonly hidesSource?: boolean | undefined;
+  /** The description of the code in the plan of each run. */
+  readonly code: PlanCode;
+}
+
+/** @param watch returns the callbacks that supervise one run */
+export function playedTarget(
+  target: ScenarioTarget,
+  watch: () => JobWatch,
+  { isScenarioFile, hidesSource = false, code }: PlayOptions,
+): LoadedCode {
+  return {
+    scenario: target.scenario,
+    remarks: [],
+    draw: (seed, overrides) => target.draw(seed, overrides),
+    run: async (drawn, wanted) => {
+      const plan = isScenarioFile ? withFiniteMoves(drawn) : drawn;
+      const run = (job: Job): Promise<JobReport> => target.run(job, watch());
+      const isSeen = wanted === 'picture';
+      const job = { from: { plan }, isTraced: isSeen, isPictured: isSeen, tracesConsole: true };
+      const report = await run(job);
+      const isRecorded = isSeen && report.result.verdict !== 'pass' && !hidesSource;
+      const recorded = isRecorded
+        ? await recordRun(
+            { run },
+            { result: report.result, plan },
+            { isPictured: true, recordsState: {} },
+          )
+        : report;
+      const shown = typeof recorded === 'string' ? withoutRecording(report, recorded) : recorded;
+      // The functions of a user's view run next, and they may hang too.
+      watch().judging();
+      return { ...shown!, plan: { ...shown!.plan!, code } };
+    },
+  };
+}
+
+/** The longest time for which a move's fault lasts in a scenario without a fault phase, in ms. */
+const MAX_MOVE_MS = 3000;
+
+/**
+ * Ends the faults that the user has left open. A user's scenario may heal the faults only after its
+ * clients have finished, which they never do while their server is down.
+ */
+function withFiniteMoves(plan: Plan): Plan {
+  if ('chaosMs' in plan.params) return plan;
+  const faults = plan.faults.map((fault) =>
+    fault.id.startsWith(MOVE_ID) && fault.untilMs === undefined
+      ? { ...fault, untilMs: fault.atMs + MAX_MOVE_MS }
+      : fault,
+  );
+  return { ...plan, faults };
+}

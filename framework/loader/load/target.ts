@@ -1,0 +1,342 @@
+import {
+  runJob,
+  type Job,
+  type JobReport,
+  type JobRun,
+  type Platform,
+  type TargetInfo,
+  type TargetSpec,
+} from '../../harness/job/job.ts';
+import { stackPlaces } from '../../definitions/recording/stack-places.ts';
+import { describeThrown, PlanError, Trace, type Monitor } from '../../../sim/index.ts';
+import { diagnosisOfPart, withDiagnosis } from '../../definitions/recording/diagnosis.ts';
+import { lowerLayerOf } from './lower-layer.ts';
+import { ours, type Implementation } from '../../definitions/define/implementation.ts';
+import { ParamsError } from '../../definitions/define/params.ts';
+import type { Plan } from '../../definitions/define/plan.ts';
+import type { ProbeBound } from '../../definitions/define/check.ts';
+import type { RunResult } from '../../definitions/judge/result.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
+import { VERSION } from '../../common/version.ts';
+import { builtins } from '../user-code/builtins.ts';
+import type { Runner } from '../../harness/search/runner.ts';
+import { isSearchedByDefault } from '../../harness/search/searched-by-default.ts';
+import { SeedSearch, type SearchedSeed } from '../../harness/search/seed-search.ts';
+import { runPlan } from '../../harness/run/run-plan.ts';
+import {
+  isDiskChosen,
+  makePlan,
+  startOfSearch,
+  type CommandOverrides,
+} from '../../harness/run/make-plan.ts';
+import type { LowerLayer, Recording } from '../../definitions/recording/recording.ts';
+import type { LoadedTarget, ReferenceSource } from '../user-code/bind-target.ts';
+import type { RecordingSink, UserCode } from '../user-code/user-code.ts';
+import { UserCodeError } from '../../common/user-code-error.ts';
+import { coverageOf } from './coverage.ts';
+import type { Diagnosis } from '../../definitions/define/diagnosis.ts';
+import type { Judging } from '../../definitions/define/verdict.ts';
+
+/** Callbacks that let the watchdog follow a job; see node-watchdog.ts. */
+export interface JobWatch {
+  /** Called with the drawn plan before it runs. */
+  planned(plan: Plan): void;
+  readonly monitor: Monitor;
+  readonly judging: Judging;
+}
+
+/** Records the code that runs in one replay. */
+interface Recorder extends RecordingSink {
+  lowerLayer: LowerLayer | undefined;
+  readonly problems: string[];
+  during<T>(work: () => Promise<T>): Promise<T>;
+  finish(): Recording;
+}
+
+/** The services that Node.js or a web worker provides to a target. */
+export interface TargetPlatform extends Omit<Platform, 'host'> {
+  /** Returns the host for one run. */
+  readonly host: () => Platform['host'];
+  readonly newRecorder: (job: Job) => Promise<Recorder>;
+}
+
+/** The name under which the watchdog sees a scenario's `plan` function. */
+const PLANNER = { id: 'the plan of the scenario', incarnation: 0 };
+
+/** A loaded scenario together with the code under test, ready to run seeds. */
+export class ScenarioTarget {
+  readonly scenario: Scenario;
+  readonly info: TargetInfo;
+  /** A plan that was drawn in advance, and that the next run takes if it has that seed. */
+  protected firstPlan: Plan | undefined;
+  private readonly pack: LoadedTarget['pack'];
+  private readonly platform: TargetPlatform;
+  private readonly spec: TargetSpec;
+  private readonly implementation: Implementation;
+  private readonly code: readonly UserCode[];
+  private readonly reloadScenario: () => Scenario;
+  private readonly loadReferenceSource: LoadedTarget['loadReferenceSource'];
+  private readonly unrecordedLayerNote: LoadedTarget['unrecordedLayerNote'];
+  private referenceSource: ReferenceSource | undefined;
+  private readonly search = new SeedSearch((seed) =>
+    startOfSearch(this.scenario, this.draw(seed), this.spec.overrides),
+  );
+
+  constructor(spec: TargetSpec, loaded: LoadedTarget, platform: TargetPlatform) {
+    this.platform = platform;
+    const { code, remarks, debuggedSource } = loaded;
+    const { scenario, implementation } = debuggedSource?.evaluate() ?? loaded;
+    this.referenceSource = debuggedSource;
+    this.reloadScenario = loaded.reloadScenario;
+    this.loadReferenceSource = loaded.loadReferenceSource;
+    this.unrecordedLayerNote = loaded.unrecordedLayerNote;
+    this.pack = loaded.pack;
+    this.spec = spec;
+    this.scenario = scenario;
+    this.implementation = implementation;
+    this.code = code;
+    const { name, test, lab, once = false, expect, sizes = [] } = scenario;
+    const uncounted = new Set(code.flatMap(({ neverCounts = [] }) => neverCounts));
+    const atLeast = Object.fromEntries(
+      Object.entries(scenario.atLeast ?? {}).filter(([counter]) => !uncounted.has(counter)),
+    );
+    const isAwaited = ({ name: probe }: ProbeBound): boolean =>
+      !code.some(({ neverHits = [] }) => neverHits.includes(probe));
+    // A user's implementation of a system need not call `env.probe`, so do not expect it to reach
+    // the probes that depend on such calls.
+    const isOwnSystem = scenario.contract !== undefined && spec.impl !== undefined;
+    const probes = scenario.probes
+      .filter((probe) => isAwaited(probe) && !(isOwnSystem && probe.seen === undefined))
+      .map(({ name: probe, within }) => ({ name: probe, within }));
+    const codeHash =
+      code.length === 0 ? undefined : [VERSION, ...code.map(({ hash }) => hash)].join('-');
+    const runtime = code.find((item) => item.runtime !== undefined)?.runtime;
+    const identity = {
+      codeHash,
+      hasOnlyInvariants: loaded.hasOnlyInvariants,
+      invariantPlaces: scenario.labInvariants?.flatMap((one) =>
+        stackPlaces(this.mapStack(one.frame)).map((place) => ({ ...place, name: one.name })),
+      ),
+      hasReferenceSource: loaded.loadReferenceSource !== undefined,
+      bug: loaded.bug,
+      stateWarning: loaded.stateWarning,
+      isEditedSolution: loaded.isEditedSolution,
+      isScripted: scenario.isBuiltIn === true && scenario.experiment === undefined,
+      layers: loaded.layers,
+      params: Object.keys(scenario.params.shape),
+      lighterParams: scenario.lighterParams,
+      ...(runtime && { runtime }),
+    };
+    const coverage = { probes, atLeast, isSearched: this.isSearched() };
+    this.info = { name, test, lab, once, ...coverage, expect, sizes, ...identity, remarks };
+  }
+
+  /** Returns true if a sweep searches for faults, because the user has chosen none. */
+  private isSearched(): boolean {
+    const { scenario, spec } = this;
+    const { experiment, faults } = spec.overrides;
+    const hasChosen = (experiment ?? faults) !== undefined || spec.hasAutoFaults === true;
+    if (scenario.isBuiltIn === true || scenario.once === true || hasChosen) return false;
+    try {
+      return isSearchedByDefault(scenario, (seed) => this.draw(seed));
+    } catch {
+      // The run of that seed reports the error.
+      return false;
+    }
+  }
+
+  /** Runs a seed or a plan. */
+  async run(job: Job, watch?: JobWatch): Promise<JobReport & { readonly plan: Plan }> {
+    const { from, sharesModules = false, seeksGlobals = false } = job;
+    watch?.monitor(PLANNER, 0, 0);
+    const warnings: string[] = [];
+    const warn = (text: string): void => void warnings.push(text);
+    const { plan, ...searched } =
+      'plan' in from ? { plan: from.plan } : await this.planOf(from.seed, watch, warn);
+    if (!('plan' in from)) watch?.planned(plan);
+    const { spec, scenario } = this;
+    const code = job.isReference === true ? ours : this.implementation;
+    const implementation = sharesModules ? evaluatedOnce(code) : code;
+    const run: JobRun = { scenario, implementation, isStrict: spec.isStrict, ...watch };
+    const report = await (job.isRecorded === true
+      ? this.record(run, plan, job)
+      : this.runJob(run, plan, job));
+    for (const one of this.code) one.rejectUnsupported?.(report.result);
+    const coverage = 'seed' in from && coverageOf(scenario, spec.overrides, report);
+    warnings.push(...(report.result.warnings ?? []));
+    const warned = warnings.length > 0 ? { warnings } : {};
+    const { lowerLayerNames, lowerLayerSource, relatedFields, operationNames, timelineStyle } =
+      this.pack ?? {};
+    const isDiagnosed =
+      job.isTraced && job.isRecorded !== true && report.result.class === 'liveness';
+    const isRead = job.isTraced || job.isPictured === true;
+    const trace = isRead ? this.decoded(report.trace) : report.trace;
+    return {
+      ...report,
+      stallDiagnosis: isDiagnosed ? this.diagnose(report.result, Trace.from(trace)) : undefined,
+      trace,
+      result: {
+        ...report.result,
+        ...this.mapped(report.result),
+        ...coverage,
+        ...warned,
+        ...searched,
+      },
+      focus: job.isTraced
+        ? {
+            lowerLayerNames,
+            lowerLayer: lowerLayerSource?.name,
+            relatedFields,
+            operationNames,
+            timelineStyle,
+          }
+        : undefined,
+      newGlobals: seeksGlobals ? builtins().newGlobals() : undefined,
+    };
+  }
+
+  private async record(run: JobRun, plan: Plan, job: Job): ReturnType<typeof runJob> {
+    const recorder = await this.platform.newRecorder(job);
+    const { log: steps } = recorder;
+    const judging: Judging = (check, stall) => {
+      steps.pause();
+      run.judging?.(check, stall);
+    };
+    const source = (this.referenceSource ??= await this.loadReferenceSource?.());
+    recorder.lowerLayer = lowerLayerOf(this.pack, source?.lowerLayer, job);
+    recorder.problems.push(...[this.unrecordedLayerNote?.() ?? []].flat());
+    const reloaded = (): JobRun => {
+      const fresh = source?.evaluate() ?? { scenario: this.reloadScenario() };
+      return { ...run, ...fresh };
+    };
+    const stop = await this.code.find(({ record }) => record !== undefined)?.record?.(recorder);
+    const report = await recorder
+      .during(() => this.runJob({ ...reloaded(), steps, judging }, plan, job))
+      .finally(stop);
+    const whole = job.maxEvents === undefined ? undefined : job.original;
+    // Only the original run's stack has the places in the sources.
+    const result = { ...(whole ?? report).result, stack: job.original?.result.stack };
+    const trace = Trace.from(report.trace);
+    const isPartOfStall =
+      whole?.result.class === 'liveness' && job.maxEvents! <= (result.event ?? result.events);
+    const readsMessages =
+      (result.class === 'liveness' ? this.pack?.diagnoseStall : this.pack?.diagnoseViolation) !==
+      undefined;
+    const own = this.diagnose(
+      result,
+      readsMessages ? Trace.from(this.decoded(report.trace)) : trace,
+    );
+    const diagnosis = isPartOfStall ? diagnosisOfPart(whole.stallDiagnosis, own) : own;
+    const hasLowerLayer = this.pack?.lowerLayerNames !== undefined;
+    const recording = withDiagnosis({ ...recorder.finish(), hasLowerLayer }, diagnosis);
+    if (job.isExplained !== true) return { ...report, recording };
+    const { tryToExplain } = await import('../../explain/code/explain.ts');
+    const { history } = report;
+    const explanation = tryToExplain({
+      result,
+      trace,
+      history,
+      recording,
+      focus: this.pack,
+      isPartOfStall,
+    });
+    return { ...report, trace: new Trace().toColumns(), explanation };
+  }
+
+  private decoded(trace: JobReport['trace']): JobReport['trace'] {
+    return this.code.reduce((own, one) => one.decodeMessages?.(own) ?? own, trace);
+  }
+
+  private diagnose({ class: kind, subject = {} }: RunResult, trace: Trace): Diagnosis | undefined {
+    // Whatever else has stopped during a deadlock is only its consequence.
+    const diagnoseStall = 'stuckMutexes' in subject ? undefined : this.pack?.diagnoseStall;
+    try {
+      return (kind === 'liveness' ? diagnoseStall : this.pack?.diagnoseViolation)?.(trace, subject);
+    } catch (error) {
+      // The run's verdict stands, even if its messages are not what the pack expects.
+      return { finding: `The diagnosis of this run has failed: ${describeThrown(error).message}` };
+    }
+  }
+
+  private async runJob(run: JobRun, plan: Plan, job: Job): ReturnType<typeof runJob> {
+    try {
+      return await runJob(run, plan, job, this.platformOfRun());
+    } catch (error) {
+      if (!(error instanceof UserCodeError)) throw error;
+      throw new UserCodeError(this.mapStack(error.message), { cause: error });
+    } finally {
+      this.checkBuiltins();
+    }
+  }
+
+  /** Returns a seed's plan, which a search chooses if the target has automatic faults. */
+  private async planOf(
+    seed: string,
+    watch: JobWatch | undefined,
+    warn: Runner['warn'],
+  ): Promise<SearchedSeed | { readonly plan: Plan }> {
+    const { scenario, implementation, spec, firstPlan } = this;
+    this.firstPlan = undefined;
+    const onDraw = (): void => watch?.monitor(PLANNER, 0, 0);
+    if (spec.hasAutoFaults !== true)
+      return { plan: firstPlan?.seed === seed ? firstPlan : this.draw(seed, { onDraw }) };
+    const options = { ...watch, implementation, isStrict: spec.isStrict };
+    const planned = (plan: Plan): void => watch?.planned(plan);
+    const run: Runner['run'] = (plan, how) => {
+      planned(plan);
+      return runPlan(scenario, plan, { ...this.platformOfRun(), ...options, ...how });
+    };
+    const keepsDisk = (first: Plan): boolean => isDiskChosen(scenario, first, spec.overrides);
+    return await this.search.run(seed, { run, keepsDisk, planned, warn });
+  }
+
+  /** Draws the plan of a seed. The fields of `more` replace those of the target's overrides. */
+  draw(seed: string, more: CommandOverrides = {}): Plan {
+    const { overrides } = this.spec;
+    const params = { ...overrides.params, ...more.params };
+    // The name of a lab or system says more than that of its scenario, but a file's path does not.
+    const name = /^[\w-]+$/.test(this.spec.scenario) ? this.spec.scenario : undefined;
+    // An error must not recommend a parameter with which the code cannot run.
+    const { cluster } = this.scenario;
+    const scenario =
+      cluster !== undefined && this.code.some(({ needsSharedDisk }) => needsSharedDisk)
+        ? { ...this.scenario, cluster: { ...cluster, ownDisksParam: undefined } }
+        : this.scenario;
+    try {
+      return makePlan(scenario, seed, { name, ...overrides, ...more, params });
+    } catch (error) {
+      if (error instanceof ParamsError || error instanceof PlanError) throw error;
+      const { stack, message } = describeThrown(error);
+      const own = this.mapStack(stack ?? message);
+      const text = `${this.spec.scenario}: plan() threw an error for seed ${seed}\n${own}`;
+      throw new UserCodeError(text, { cause: error });
+    }
+  }
+
+  private platformOfRun(): Platform {
+    const { host, newRecorder: _, ...services } = this.platform;
+    return { ...services, host: host() };
+  }
+
+  /** Throws if user code modified a JavaScript builtin, regardless of the run's result. */
+  private checkBuiltins(): void {
+    for (const code of this.code) code.checkBuiltins();
+  }
+
+  private mapStack(stack: string): string {
+    const own = this.referenceSource?.mapStack(stack) ?? stack;
+    return this.code.reduce((text, code) => code.mapStack(text), own);
+  }
+
+  private mapped({ stack, note }: RunResult): { stack?: string; note?: string } {
+    return {
+      ...(stack !== undefined && { stack: this.mapStack(stack) }),
+      ...(note !== undefined && { note: this.mapStack(note) }),
+    };
+  }
+}
+
+function evaluatedOnce(implementation: Implementation): Implementation {
+  const layers = implementation.evaluate();
+  return { ...implementation, evaluate: () => layers };
+}
