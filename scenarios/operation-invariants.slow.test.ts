@@ -1,7 +1,7 @@
 /** Tests the verdicts and errors of invariants of operations. */
 import { expect, test } from 'vitest';
 import { operationInvariant, sometimes, type OperationStep } from '../framework/authoring/core.ts';
-import { labFields } from '../framework/harness/run/operation-fields.ts';
+import { labFields } from '../framework/harness/run/internal/operation-fields.ts';
 import { makeKvClerk, type MakeKvClerk } from '../kvsrv/index.ts';
 import { labScenario, overSeeds, withCluster, withInvariants } from '../tools/testing/labs.ts';
 import { runScenario } from '../tools/testing/run-scenario.ts';

@@ -1,7 +1,7 @@
 /** Compares the calls that an invariant gets with the states of the nodes after every event. */
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
-import { LabStates } from '../framework/harness/run/lab-states.ts';
+import { LabStates } from '../framework/harness/run/internal/lab-states.ts';
 import { kvInvariant } from '../kvsrv/index.ts';
 import { raftInvariant } from '../raft/index.ts';
 import type { NodeState, Step } from '../sim/index.ts';

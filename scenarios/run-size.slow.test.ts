@@ -3,7 +3,7 @@ import type { JsonObject } from '../framework/definitions/define/plan.ts';
 import { makePlan } from '../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';
-import { checkRunSize } from '../framework/harness/run/run-size.ts';
+import { checkRunSize } from '../framework/harness/run/internal/run-size.ts';
 import { registry } from './testing/run-experiment.ts';
 
 test.each<[string, JsonObject, RegExp]>([

@@ -4,7 +4,7 @@ import { operationInvariant } from '../framework/authoring/core.ts';
 import { addInvariants } from '../framework/definitions/define/add-invariants.ts';
 import type { Plan } from '../framework/definitions/define/plan.ts';
 import type { Scenario } from '../framework/definitions/define/scenario.ts';
-import { searchNearby } from '../framework/harness/regression/nearby-plans.ts';
+import { searchNearby } from '../framework/harness/regression/internal/nearby-plans.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';
 import { shrink } from '../framework/harness/testing/shrink.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { readLayer } from '../../framework/loader/user-code/node-layer-files.ts';
+import { readLayer } from '../../framework/loader/user-code/internal/node-layer-files.ts';
 import { RAFT_LAYER } from '../../scenarios/lab3-raft/reference-layer.ts';
 import { run, start } from '../testing/built-command.ts';
 

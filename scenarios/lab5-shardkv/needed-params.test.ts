@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { neededParams } from '../../framework/loader/load/node-needed-params.ts';
+import { neededParams } from '../../framework/loader/load/internal/node-needed-params.ts';
 import type { LoadedTarget } from '../../framework/loader/user-code/bind-target.ts';
 import { labComponents } from '../lab-components.ts';
 import { shardChaos } from './chaos.ts';

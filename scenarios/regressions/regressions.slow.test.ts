@@ -2,7 +2,7 @@ import type { JobReport } from '../../framework/harness/job/job.ts';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compareWithSaved } from '../../framework/harness/regression/saved-failure.ts';
-import { searchNearby } from '../../framework/harness/regression/nearby-plans.ts';
+import { searchNearby } from '../../framework/harness/regression/internal/nearby-plans.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { describe, expect, test } from 'vitest';
 import { falseLines } from '../../framework/explain/testing/false-lines.ts';

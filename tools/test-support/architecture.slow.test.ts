@@ -237,6 +237,27 @@ function findCycle(texts: ReadonlyMap<string, string>): string | undefined {
   return cycleIn(graph)?.join(' -> ');
 }
 
+const isPrivate = (file: string): boolean => file.includes('/internal/');
+
+/**
+ * Reports an import of another package's private file. In a package that has private files, it also
+ * reports a file that looks public although no other package imports it.
+ */
+function checkPrivacy(texts: ReadonlyMap<string, string>): string[] {
+  const crossing = edgesOf(texts).filter(([file, target]) => folderOf(file) !== folderOf(target));
+  const imported = new Set(crossing.map(([, target]) => target));
+  const files = [...texts.keys()].filter((file) => !isForTests(file));
+  const packages = new Set(files.filter(isPrivate).map(folderOf));
+  return [
+    ...crossing
+      .filter(([, target]) => isPrivate(target))
+      .map(([file, target]) => `${file}: '${target}' is private to ${folderOf(target)}/`),
+    ...files
+      .filter((file) => packages.has(folderOf(file)) && !isPrivate(file) && !imported.has(file))
+      .map((file) => `${file}: no other package imports it, so it belongs in internal/`),
+  ];
+}
+
 function connect(graph: Map<string, Set<string>>, from: string, to: string): void {
   graph.set(from, (graph.get(from) ?? new Set()).add(to));
 }
@@ -423,6 +444,21 @@ describe('cycles', () => {
   });
 });
 
+describe('private files', () => {
+  const [open, hidden] = ['framework/harness/run/a.ts', 'framework/harness/run/internal/b.ts'];
+  const own = { [open]: `import './internal/b.ts';`, [hidden]: '' };
+  const user = { 'cli/a.ts': `import '../${open}';` };
+  const cases: readonly [name: string, sources: Record<string, string>, complaint?: RegExp][] = [
+    ['its own package imports one', user],
+    ['a test imports one', { ...user, 'cli/b.test.ts': `import '../${hidden}';` }],
+    ['another package imports one', { ...user, 'cli/b.ts': `import '../${hidden}';` }, /private/],
+    ['only a test needs a public file', { 'cli/a.test.ts': `import '../${open}';` }, /belongs in/],
+  ];
+  test.each(cases)('%s', (_name, sources, complaint) => {
+    expectComplaint(checkPrivacy(new Map(Object.entries({ ...own, ...sources }))), complaint);
+  });
+});
+
 test.each([
   [`const a = 2 ** n;`, /sim\/a.ts:1: use multiplication/],
   [`const a = 10 ** 3;`, /use multiplication/],
@@ -468,7 +504,7 @@ function expectComplaint(complaints: readonly string[], expected: RegExp | undef
 // --- the project --------------------------------------------------------------------------------
 
 describe('the project', () => {
-  const files = sourceFiles();
+  const texts = new Map(sourceFiles().map((file) => [file, fs.readFileSync(rooted(file), 'utf8')]));
 
   test('has a rule for each of its folders', () => {
     expect(Object.keys(folders).toSorted()).toEqual(projectFolders().map(folderOf).toSorted());
@@ -480,12 +516,14 @@ describe('the project', () => {
     ['limits checks by steps instead of time', checkTimeless],
     ['has no overlong comments or strings', checkLineWidth],
   ])('%s', (_name, check) => {
-    const complaints = files.flatMap((file) => check(file, fs.readFileSync(rooted(file), 'utf8')));
+    const complaints = [...texts].flatMap(([file, text]) => check(file, text));
     expect(complaints).toEqual([]);
   });
   test('has no cycle between the parts of the core or of framework/', () => {
-    const texts = files.map((file) => [file, fs.readFileSync(rooted(file), 'utf8')] as const);
-    expect(findCycle(new Map(texts))).toBeUndefined();
+    expect(findCycle(texts)).toBeUndefined();
+  });
+  test('shows in its tree which files are private', () => {
+    expect(checkPrivacy(texts)).toEqual([]);
   });
 });
 

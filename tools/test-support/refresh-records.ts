@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { knownDigests } from '../../cli/commands/doctor/known-digests.ts';
 import type { Pack } from '../../framework/pack/pack.ts';
-import { readLayer } from '../../framework/loader/user-code/node-layer-files.ts';
+import { readLayer } from '../../framework/loader/user-code/internal/node-layer-files.ts';
 import { regressionFiles } from '../../framework/report/store/node-find-regressions.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 import { RAFT_LAYER } from '../../scenarios/lab3-raft/reference-layer.ts';

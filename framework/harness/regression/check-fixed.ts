@@ -2,7 +2,7 @@ import type { Plan } from '../../definitions/define/plan.ts';
 import { FileError } from '../../common/file-error.ts';
 import type { ExpectedFailure } from '../../definitions/files/regression-file.ts';
 import type { JobReport } from '../job/job.ts';
-import { searchNearby, type NearbySearch } from './nearby-plans.ts';
+import { searchNearby, type NearbySearch } from './internal/nearby-plans.ts';
 import { compareWithSaved } from './saved-failure.ts';
 
 type Outcome = Pick<JobReport, 'result' | 'limits' | 'nodeIds'>;

@@ -2,8 +2,8 @@ import { appendFileSync } from 'node:fs';
 import { nextTick } from 'node:process';
 import { setImmediate } from 'node:timers';
 import { promiseHooks } from 'node:v8';
-import { changedOuterVariable } from './invariant-source.ts';
-import { retainedBytes } from './node-retained-bytes.ts';
+import { changedOuterVariable } from './internal/invariant-source.ts';
+import { retainedBytes } from './internal/node-retained-bytes.ts';
 import type { RunOptions } from './run-plan.ts';
 
 // The simulator's determinism guards and a test's fake timers replace the global scheduling

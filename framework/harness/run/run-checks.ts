@@ -8,7 +8,7 @@ import type { Description } from '../../definitions/define/tester.ts';
 import { storedCheckName } from '../../definitions/define/stored-check-names.ts';
 import type { ViolationClass } from '../../definitions/define/verdict.ts';
 import { checkCondition, problemOf } from './check-condition.ts';
-import type { RunOutput } from './run-output.ts';
+import type { RunOutput } from './internal/run-output.ts';
 import { INTERNAL_ERROR, type IgnoredAdvice } from '../../definitions/define/check-class.ts';
 
 /** The parameter that turns off all safety and performance checks that are not essential. */

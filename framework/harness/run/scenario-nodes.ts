@@ -4,7 +4,7 @@ import { ours } from '../../definitions/define/implementation.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
 import type { Scenario } from '../../definitions/define/scenario.ts';
 import { ScenarioTester, type HostPorts } from './scenario-tester.ts';
-import { ScenarioWorld } from './scenario-world.ts';
+import { ScenarioWorld } from './internal/scenario-world.ts';
 import { isTimedClient } from '../../definitions/define/follow-faults.ts';
 import type { Topology } from '../experiment/topology.ts';
 

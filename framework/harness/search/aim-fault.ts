@@ -6,11 +6,11 @@ import type { Random } from '../../../sim/index.ts';
 import type { AutoFaultKind } from '../../definitions/define/auto-faults.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
 import { groupBy } from '../../common/group-by.ts';
-import type { ObservedPlan } from './add-faults.ts';
-import { logUniform, longestFaultMs } from './durations.ts';
+import type { ObservedPlan } from './internal/add-faults.ts';
+import { logUniform, longestFaultMs } from './internal/durations.ts';
 import { exposedTargets } from './exposure.ts';
-import { siteFaults, withSiteFault } from './site-faults.ts';
-import { stepName, type AimPoint } from './sites.ts';
+import { siteFaults, withSiteFault } from './internal/site-faults.ts';
+import { stepName, type AimPoint } from './internal/sites.ts';
 
 /**
  * Returns the kinds of fault for one sequence of runs. Half of the sequences use only two draws of

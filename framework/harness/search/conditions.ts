@@ -5,9 +5,9 @@
  */
 import type { Messages, Random } from '../../../sim/index.ts';
 import type { AutoFaultKind, DiskSetting } from '../../definitions/define/auto-faults.ts';
-import { logUniform } from './durations.ts';
-import { nodeFaults, type NodeFault } from './node-faults.ts';
-import type { Stage } from './stage.ts';
+import { logUniform } from './internal/durations.ts';
+import { nodeFaults, type NodeFault } from './internal/node-faults.ts';
+import type { Stage } from './internal/stage.ts';
 
 /** The facts about a protocol and a run from which conditions are drawn. */
 export interface ConditionStage extends Stage {

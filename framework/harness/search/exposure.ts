@@ -6,7 +6,7 @@ import {
   type UntriedFaults,
 } from '../../definitions/define/auto-faults.ts';
 import type { PlanLimiter } from '../../definitions/define/tolerance.ts';
-import type { Observer } from './observer.ts';
+import type { Observer } from './internal/observer.ts';
 
 /** The limits of a search, and what it has observed in a run without added faults. */
 interface Survey {

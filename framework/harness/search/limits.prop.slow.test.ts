@@ -14,7 +14,7 @@ import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';
 import { shrink } from '../testing/shrink.ts';
 import { searchRuns } from './search.ts';
-import { searchNearby } from '../regression/nearby-plans.ts';
+import { searchNearby } from '../regression/internal/nearby-plans.ts';
 
 const NODES = ['a', 'b', 'c'];
 const LINKS = ['a b', 'a c', 'b a', 'b c', 'c a', 'c b'];

@@ -2,11 +2,11 @@ import { isDiskSetting } from '../../definitions/define/auto-faults.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
 import { withOnlyPremises } from '../../definitions/define/premises.ts';
 import { isAsExpected } from '../../definitions/judge/result.ts';
-import { withSearchedDisk } from './disks.ts';
+import { withSearchedDisk } from './internal/disks.ts';
 import { searchedKinds } from './exposure.ts';
 import { observe, type Runner, type SearchRun } from './runner.ts';
-import { SecondFaults } from './second-faults.ts';
-import { SingleFaults } from './single-faults.ts';
+import { SecondFaults } from './internal/second-faults.ts';
+import { SingleFaults } from './internal/single-faults.ts';
 
 /** The result of running the first plan of a search with only its premises. */
 interface OriginRuns {

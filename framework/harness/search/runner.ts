@@ -2,9 +2,9 @@ import type { Plan } from '../../definitions/define/plan.ts';
 import type { SingleFaultCount } from '../../definitions/define/search-extent.ts';
 import { PlanLimiter } from '../../definitions/define/tolerance.ts';
 import type { Run, RunOptions } from '../run/run-plan.ts';
-import type { ObservedPlan } from './add-faults.ts';
+import type { ObservedPlan } from './internal/add-faults.ts';
 import type { SearchedKinds } from './exposure.ts';
-import { Observer } from './observer.ts';
+import { Observer } from './internal/observer.ts';
 
 /** Runs the plans of a search. */
 export interface Runner {

@@ -11,7 +11,7 @@ import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';
 import { shrink } from '../testing/shrink.ts';
 import type { Runner } from './runner.ts';
 import { searchRuns } from './search.ts';
-import { searchNearby } from '../regression/nearby-plans.ts';
+import { searchNearby } from '../regression/internal/nearby-plans.ts';
 
 const scenario = defineScenario({
   name: 'pings',

@@ -8,19 +8,19 @@ import { isAsExpected } from '../../definitions/judge/result.ts';
 import type { Run, RunOptions } from '../run/run-plan.ts';
 import { drawKinds, withAimedFault } from './aim-fault.ts';
 import { MAX_CONDITIONS } from './conditions.ts';
-import { withSearchedDisk, withVolatileDisk } from './disks.ts';
+import { withSearchedDisk, withVolatileDisk } from './internal/disks.ts';
 import { exposedTargets, searchedKinds } from './exposure.ts';
-import { Injector, type Strategy } from './injector.ts';
-import { withConditions } from './lasting.ts';
-import { latePowerCuts } from './late-power-cuts.ts';
-import { bareMajorities, scatteredBroadcasts } from './majorities.ts';
-import { movingCuts } from './moving-cuts.ts';
-import { Observer } from './observer.ts';
+import { Injector, type Strategy } from './internal/injector.ts';
+import { withConditions } from './internal/lasting.ts';
+import { latePowerCuts } from './internal/late-power-cuts.ts';
+import { bareMajorities, scatteredBroadcasts } from './internal/majorities.ts';
+import { movingCuts } from './internal/moving-cuts.ts';
+import { Observer } from './internal/observer.ts';
 import type { Origin } from './origin.ts';
-import { powerCuts } from './power-cuts.ts';
-import { interruptedRecoveries, interruptedTakeovers } from './recoveries.ts';
+import { powerCuts } from './internal/power-cuts.ts';
+import { interruptedRecoveries, interruptedTakeovers } from './internal/recoveries.ts';
 import { observe, withoutStallCheck, type Runner, type SearchRun } from './runner.ts';
-import { Triggers } from './triggers.ts';
+import { Triggers } from './internal/triggers.ts';
 
 /** The position of a round in its search, which selects the single faults that the round tries. */
 export interface RoundPosition {

@@ -1,5 +1,5 @@
 import type { Plan } from '../../definitions/define/plan.ts';
-import type { Injected } from '../run/scenario-world.ts';
+import type { Injected } from '../run/internal/scenario-world.ts';
 
 /** The counts by which shrinking measures a plan and its run. */
 export interface PlanSize {

@@ -17,7 +17,7 @@ import {
   type LoadedTarget,
   type ReferenceSource,
 } from '../user-code/bind-target.ts';
-import { readLayer } from '../user-code/node-layer-files.ts';
+import { readLayer } from '../user-code/internal/node-layer-files.ts';
 import { scenarioOf } from '../user-code/exported-scenario.ts';
 import {
   loadUserCode,
@@ -158,7 +158,7 @@ function referenceLoader(
   if (pack?.file === undefined || pack.lab === 0 || commandSources() === undefined)
     return undefined;
   return async () => {
-    const { loadReferenceSource } = await import('../user-code/node-reference-source.ts');
+    const { loadReferenceSource } = await import('../user-code/internal/node-reference-source.ts');
     const source = await loadReferenceSource(pack, scenario.name, bug?.id, bugPack);
     const evaluate: ReferenceSource['evaluate'] = () => {
       const fresh = source.evaluate();

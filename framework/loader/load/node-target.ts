@@ -9,7 +9,7 @@ import { collectedHeapBytes } from '../../harness/run/node-heap.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { readInput } from './node-input.ts';
 import { ScenarioTarget, type TargetPlatform } from './target.ts';
-import { neededParams } from './node-needed-params.ts';
+import { neededParams } from './internal/node-needed-params.ts';
 import { parseSettings } from '../../definitions/define/params.ts';
 
 /** A target whose scenario and code come from files. */

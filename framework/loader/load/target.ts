@@ -10,7 +10,7 @@ import {
 import { stackPlaces } from '../../definitions/recording/stack-places.ts';
 import { describeThrown, PlanError, Trace, type Monitor } from '../../../sim/index.ts';
 import { diagnosisOfPart, withDiagnosis } from '../../definitions/recording/diagnosis.ts';
-import { lowerLayerOf } from './lower-layer.ts';
+import { lowerLayerOf } from './internal/lower-layer.ts';
 import { ours, type Implementation } from '../../definitions/define/implementation.ts';
 import { ParamsError } from '../../definitions/define/params.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
@@ -33,7 +33,7 @@ import type { LowerLayer, Recording } from '../../definitions/recording/recordin
 import type { LoadedTarget, ReferenceSource } from '../user-code/bind-target.ts';
 import type { RecordingSink, UserCode } from '../user-code/user-code.ts';
 import { UserCodeError } from '../../common/user-code-error.ts';
-import { coverageOf } from './coverage.ts';
+import { coverageOf } from './internal/coverage.ts';
 import type { Diagnosis } from '../../definitions/define/diagnosis.ts';
 import type { Judging } from '../../definitions/define/verdict.ts';
 

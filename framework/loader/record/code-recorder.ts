@@ -5,12 +5,12 @@ import {
   type RewrittenCode,
 } from '../../nodejs/load/bundle-body.ts';
 import { describeThrown, type TraceRecord } from '../../../sim/index.ts';
-import { CallLog } from './call-log.ts';
-import { RECORDER } from './javascript/error-messages.ts';
-import { instrument } from './javascript/instrument.ts';
-import { Frame } from './javascript/frame.ts';
-import { StateRecorder } from './javascript/state-recorder.ts';
-import { StepRecorder } from './javascript/step-recorder.ts';
+import { CallLog } from './internal/call-log.ts';
+import { RECORDER } from './internal/error-messages.ts';
+import { instrument } from './internal/instrument.ts';
+import { Frame } from './internal/frame.ts';
+import { StateRecorder } from './internal/state-recorder.ts';
+import { StepRecorder } from './internal/step-recorder.ts';
 import type {
   LowerLayer,
   Recording,
@@ -19,7 +19,7 @@ import type {
   CodeSite,
   SourceFile,
 } from '../../definitions/recording/recording.ts';
-import { SiteTable } from './javascript/site-table.ts';
+import { SiteTable } from './internal/site-table.ts';
 import { StepLog } from '../../definitions/recording/step-log.ts';
 
 /** Matches data, and the sources that a bundler's plugin made up. */

@@ -4,7 +4,7 @@ import { invariantsAdvice } from '../../definitions/define/add-invariants.ts';
 import type { Registry } from '../../pack/registry.ts';
 import type { Scenario } from '../../definitions/define/scenario.ts';
 import { completing, isClass, withOurRules } from './complete-layers.ts';
-import { isSimilarTo, isTypoOf } from './layer-names.ts';
+import { isSimilarTo, isTypoOf } from './internal/layer-names.ts';
 import type { UserCode } from './user-code.ts';
 import { UserCodeError } from '../../common/user-code-error.ts';
 

@@ -4,7 +4,7 @@ import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BuildOptions, BuildResult, formatMessages, Message, Plugin } from 'esbuild';
 import { bundleBody, type BundleText, type RunScript } from '../../nodejs/load/bundle-body.ts';
 import { NODE_DEFINES } from '../../nodejs/runtime/global-names.ts';
-import { faultlabImportsIn } from './faultlab-imports.ts';
+import { faultlabImportsIn } from './internal/faultlab-imports.ts';
 import { UserCodeError } from '../../common/user-code-error.ts';
 
 /**

@@ -2,7 +2,7 @@
 import { groupBy } from '../../common/group-by.ts';
 import { shortHash } from './compile.ts';
 import type { DeclaredExport } from './declared-exports.ts';
-import { isTypoOf } from './layer-names.ts';
+import { isTypoOf } from './internal/layer-names.ts';
 import { UserCodeError } from '../../common/user-code-error.ts';
 import type { CodeInfo, LayerSource } from './code-info.ts';
 

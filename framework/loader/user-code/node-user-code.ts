@@ -4,7 +4,7 @@ import type { TraceMap } from '@jridgewell/trace-mapping';
 import type { Edit } from '../../definitions/define/known-bug.ts';
 import { packageFile } from '../../common/node-package-file.ts';
 import type { UserModules } from './compile.ts';
-import { compile } from './node-compile.ts';
+import { compile } from './internal/node-compile.ts';
 import { UserCodeError } from '../../common/user-code-error.ts';
 import { mapBundleFrames, userCodeOf, type SourcePaths, type UserCode } from './user-code.ts';
 

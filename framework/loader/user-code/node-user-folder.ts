@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as sim from '../../../sim/index.ts';
 import { VERSION } from '../../common/version.ts';
 import type { UserModules } from './compile.ts';
-import { namesUsedFrom } from './faultlab-imports.ts';
+import { namesUsedFrom } from './internal/faultlab-imports.ts';
 import {
   entryOfFolder,
   inspectFolder,
@@ -11,7 +11,7 @@ import {
   type InspectFile,
 } from './layer-files.ts';
 import { checkoutVersion } from './node-checkout.ts';
-import { compile } from './node-compile.ts';
+import { compile } from './internal/node-compile.ts';
 import { readFolder } from './node-source-folder.ts';
 import { loadUserCode, sourcesBeside, userFile } from './node-user-code.ts';
 import { CompileError, UserCodeError } from '../../common/user-code-error.ts';

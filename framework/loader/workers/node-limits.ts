@@ -1,6 +1,6 @@
 import { isDebugged } from '../../nodejs/load/is-debugged.ts';
 import { UsageError } from '../../common/usage-error.ts';
-import { memoryMbOf } from './node-stack.ts';
+import { memoryMbOf } from './internal/node-stack.ts';
 import { clocksOf, LOOK_MS, ThreadTime } from './node-thread-time.ts';
 import type { LastSeen } from './killed-run.ts';
 import type { WatchdogReader } from './node-watchdog.ts';

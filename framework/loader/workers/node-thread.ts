@@ -14,7 +14,7 @@ import {
 } from './node-limits.ts';
 import { shortenMiddle } from '../../common/shorten.ts';
 import { ownFunctionsIn, withinStep } from './node-own-sources.ts';
-import { sampleStacks, stackOf } from './node-stack.ts';
+import { sampleStacks, stackOf } from './internal/node-stack.ts';
 import { WatchdogReader, watchdogMemory } from './node-watchdog.ts';
 import type { WorkerData } from './node-worker.ts';
 import { onEdit, reportInputs } from '../../nodejs/runtime/inputs.ts';

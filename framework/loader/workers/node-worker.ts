@@ -14,8 +14,8 @@ import type { Answer, Order, ErrorDetails, Envelope, InputsNotice } from './node
 import type { CodeLoader, UserModules } from '../user-code/node-user-code.ts';
 import { UserCodeError } from '../../common/user-code-error.ts';
 import { WatchdogWriter } from './node-watchdog.ts';
-import { BundleCache, withBundleCache } from '../user-code/node-compile.ts';
-import { isJson } from './is-json.ts';
+import { BundleCache, withBundleCache } from '../user-code/internal/node-compile.ts';
+import { isJson } from './internal/is-json.ts';
 import { onInputs, reportEdit } from '../../nodejs/runtime/inputs.ts';
 import { unstorableIn, withUnstored } from '../../definitions/define/stored-values.ts';
 

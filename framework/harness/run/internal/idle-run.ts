@@ -1,0 +1,28 @@
+/** Decides whether a run did so little that its pass would mean nothing. */
+import type { Scenario } from '../../../definitions/define/scenario.ts';
+import type { ScenarioTester } from '../scenario-tester.ts';
+
+/**
+ * Returns true if no operation has run. If the scenario records no operations, this requires
+ * evidence: clients that the plan does not have, or nodes that did nothing but start.
+ */
+export function isIdle(scenario: Scenario, tester: ScenarioTester): boolean {
+  const { history, world, plan, evidence, activity } = tester;
+  if (history.completed > 0) return false;
+  // The scripted scenarios of a lab or system inherit its model, even if they have no clients.
+  const isOfPack = scenario.contract !== undefined || scenario.lab !== undefined;
+  const isScripted = isOfPack && (scenario.atLeast?.['operations'] ?? 0) === 0;
+  const hasHistory = history.lines.length > 0 || scenario.checks.some(({ model }) => model);
+  if (hasHistory && !isScripted) return true;
+  // Such a script may also test a function directly, while the system's nodes are only starting.
+  if (isScripted && evidence.hasAsserted) return false;
+  const { messages } = world.network.counters;
+  const hasOnlyStarted = world.events <= world.nodeIds().length + 1;
+  // The scenario has returned at once, while its first messages were still in flight.
+  if (messages > 0 && hasOnlyStarted) return true;
+  const hasCounted = [...activity.values()].some((count) => count > 0);
+  if (messages > evidence.ownCalls || hasCounted || world.probes.size > 0) return false;
+  const lacksClients = evidence.readsClients && plan.clients.every((c) => c.intents.length === 0);
+  const hasOnlyComputed = evidence.hasAsserted && world.kernel.queue.size === 0;
+  return lacksClients || (hasOnlyStarted && !hasOnlyComputed);
+}

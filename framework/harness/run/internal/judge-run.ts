@@ -1,0 +1,325 @@
+import {
+  describeThrown,
+  stackFromCause,
+  guarded,
+  placeOf,
+  type Failure,
+  type Subject,
+} from '../../../../sim/index.ts';
+import { CheckTable } from '../../../definitions/define/check-table.ts';
+import type { HistoryWatcher } from '../../../definitions/define/history.ts';
+import type { Scenario } from '../../../definitions/define/scenario.ts';
+import type { Check, FinishedRun } from '../../../definitions/define/check.ts';
+import { impliedSubject } from '../../../definitions/judge/subject.ts';
+import { subjectOfMessage } from '../../../definitions/judge/subject-of-message.ts';
+import { failureKey, identityOfFinding } from '../../../definitions/judge/failure-key.ts';
+import {
+  DEADLOCK,
+  withoutValues,
+  verdicts,
+  type Finding,
+  type Judging,
+  type Verdict,
+} from '../../../definitions/define/verdict.ts';
+import { TESTER, type ScenarioTester } from '../scenario-tester.ts';
+import type { Stall } from './stall-watch.ts';
+import { withStuckOperations } from './stuck-operations.ts';
+import { timeLimitMs } from './time-limit.ts';
+import { INTERNAL_ERROR } from '../../../definitions/define/check-class.ts';
+import { JOB, WAIT_CHECK, type Wait } from '../../../definitions/judge/wait.ts';
+import { timesText } from '../../experiment/amounts.ts';
+
+/**
+ * Returns the failure of a run, or undefined if it passed. The checks run even after a liveness
+ * failure. A safety violation takes precedence, because it matters more and is often the cause.
+ */
+export function verdictOf(
+  scenario: Scenario,
+  tester: ScenarioTester,
+  judging?: Judging,
+): Finding | undefined {
+  const { failure } = tester.world;
+  if (failure !== undefined && isInternal(scenario, failure)) {
+    // A script gets no result from a node that has ended itself.
+    const isDeserted = failure.node === TESTER && exitedNode(tester) !== undefined;
+    return isDeserted ? withOwnExit(deserted(failure), tester) : internalError(failure);
+  }
+  const found = findingOf(tester);
+  const finding = found && withConflict(withSubject(found, scenario, tester), scenario, tester);
+  if (finding !== undefined && finding.class !== 'liveness') return finding;
+  const judged = judge(scenario, tester, (check) => judging?.length && judging(check, finding));
+  if (finding !== undefined && judged?.class !== 'safety') {
+    const { history, world } = tester;
+    return withStuckOperations(withOwnExit(finding, tester), history.lines, world.kernel.now);
+  }
+  return judged && withSubject(judged, scenario, tester);
+}
+
+/**
+ * Returns true if one of Faultlab's own checks or scripts has thrown. A script can also receive an
+ * error from the code under test, so only the errors of a wrong assumption about a value count.
+ */
+function isInternal({ isBuiltIn }: Scenario, { rule, node, message }: Failure): boolean {
+  if (rule === INTERNAL_ERROR) return true;
+  const isInScript = isBuiltIn === true && rule === 'uncaught error' && node === TESTER;
+  return isInScript && /^(Type|Range)Error: /.test(message);
+}
+
+function deserted({ event }: Failure): Finding {
+  const message = 'the scenario could not continue';
+  return { verdict: 'violation', class: 'liveness', check: 'the run finishes', message, event };
+}
+
+function internalError({ message, stack }: Pick<Finding, 'message' | 'stack'>): Finding {
+  return {
+    verdict: 'unknown',
+    check: INTERNAL_ERROR,
+    message: `one of Faultlab's own checks threw an error: ${message}`,
+    note: 'This is a bug in Faultlab, so the run has no verdict on your code. Please report it.',
+    stack,
+  };
+}
+
+/**
+ * Gives a subject to every violation in a lab or a system: the operations that it implies, what its
+ * message names, or else the nodes that are running. Another scenario may record only some of its
+ * operations, so its timeline follows the causes of the failure instead.
+ */
+function withSubject(finding: Finding, scenario: Scenario, tester: ScenarioTester): Finding {
+  const isLabOrSystem =
+    scenario.isBuiltIn === true || CheckTable.of(scenario).namesWith('essential') !== undefined;
+  if (!isLabOrSystem || finding.verdict !== 'violation' || finding.subject) return finding;
+  const { class: kind, event, message, place } = finding;
+  const { history, world } = tester;
+  const node = place?.node === TESTER ? undefined : place?.node;
+  // A check of the finished run has no place, but may name the event of the failing operation.
+  const isFinal = place === undefined && kind !== 'liveness';
+  const cited = event === undefined ? undefined : { event };
+  const implied: Subject | undefined = isFinal
+    ? cited
+    : impliedSubject(kind, history.lines, world.kernel.now, node);
+  if (implied?.['client'] !== undefined) return { ...finding, subject: implied };
+  // The node on which the check has failed is part of the subject, even if the message omits it.
+  const text = `${String(implied?.['node'] ?? '')} ${message}`;
+  const named = subjectOfMessage(text, world.targets(), history.lines);
+  if (implied ?? named) return { ...finding, subject: { ...implied, ...named } };
+  return {
+    ...finding,
+    subject: { running: world.targets().filter((id) => world.machine(id).life !== undefined) },
+  };
+}
+
+/**
+ * Adds the conflicting operations to a failed assertion about a key, if that key's history is not
+ * linearizable either. An assertion at the end of a test sees only their late effect.
+ */
+function withConflict(finding: Finding, scenario: Scenario, tester: ScenarioTester): Finding {
+  const { key, event } = finding.subject ?? {};
+  const isLate =
+    finding.class === 'safety' && finding.place?.node === TESTER && event === undefined;
+  if (scenario.isBuiltIn !== true || !isLate || key === undefined) return finding;
+  const story = scenario.checks
+    .filter(({ model }) => model !== undefined)
+    .map((check) => judgeOne(check, finished(tester), tester.cluster, scenario))
+    .find((found) => found?.subject?.['key'] === key)?.story;
+  return story === undefined ? finding : { ...finding, story };
+}
+
+function exitedNode({ world }: ScenarioTester): string | undefined {
+  return world.nodeIds().find((id) => world.machine(id).ownExit !== undefined);
+}
+
+/** Adds to a liveness failure that a node has ended itself, which no fault in the plan shows. */
+function withOwnExit(finding: Finding, tester: ScenarioTester): Finding {
+  const id = exitedNode(tester);
+  if (id === undefined) return finding;
+  const { message: call, stack } = tester.world.machine(id).ownExit!;
+  const { message, kind = withoutValues(message) } = finding;
+  return {
+    ...finding,
+    kind,
+    stack,
+    message: `${id} called ${call} and stayed down, and ${message}`,
+  };
+}
+
+/**
+ * Returns the failure that stopped the simulation, or a liveness violation if the scenario never
+ * finished. Returns undefined if the run ended normally. The scenario's checks are not run here.
+ */
+function findingOf(tester: ScenarioTester): Finding | undefined {
+  const { world } = tester;
+  const { failure } = world;
+  if (failure !== undefined) return fromFailure(failure, tester);
+  const overdue = tester.faultPhase.waits?.overdue;
+  if (overdue !== undefined) return fromWait(overdue, tester);
+  if (tester.hasFinished) return undefined;
+  if (tester.stallWatch.stall !== undefined) return fromStall(tester.stallWatch.stall, tester);
+  const waiting = tester.history.lines.filter((line) => line.status === 'pending').length;
+  const isOverLimit = world.events >= tester.maxEvents;
+  const isDeadlock = !isOverLimit && world.now() < timeLimitMs(tester);
+  const isTimeout = !isOverLimit && !isDeadlock && tester.maxSimMs === tester.plan.timeoutMs;
+  const limit = isOverLimit
+    ? `${tester.maxEvents} events`
+    : `${tester.maxSimMs} ms of virtual time`;
+  const isExtended = !isOverLimit && timeLimitMs(tester) > tester.maxSimMs;
+  const since = isExtended
+    ? ` since the ${tester.faultPhase.settleMs > 0 ? '' : "search's "}faults ended`
+    : '';
+  const prefix = exitedNode(tester) === undefined ? 'deadlock: ' : '';
+  const cause = isDeadlock
+    ? `${prefix}the scenario is still waiting, but no message or timer is pending`
+    : `the run had not finished after ${limit}${since}`;
+  // Saved regressions contain a signature that is built from this wording.
+  const kind = isDeadlock ? DEADLOCK : `not finished after ${limit}`;
+  return {
+    verdict: 'violation',
+    class: 'liveness',
+    // A user's own limit may be too low for correct code, so the usual hints do not apply.
+    check: isTimeout ? 'the run ends within --timeout' : 'the run finishes',
+    message: `${cause}; ${waiting} ${waiting === 1 ? 'operation is' : 'operations are'} pending`,
+    kind: withoutValues(`${kind}; ${waiting} operations are pending`),
+    event: world.events,
+  };
+}
+
+function fromWait({ party, fromMs, ms }: Wait, { plan, world }: ScenarioTester): Finding {
+  const what = party === JOB ? 'completed no new work' : 'had no successful call';
+  const [from, until] = [fromMs, fromMs + ms].map((atMs) => (atMs / 1000).toFixed(3));
+  return {
+    verdict: 'violation',
+    class: 'liveness',
+    check: WAIT_CHECK,
+    message:
+      `${party} ${what} from ${from} s to ${until} s, ` +
+      `which is longer than --max-wait ${timesText([plan.maxWaitMs!])}`,
+    kind: 'a wait exceeds the limit',
+    ...(party !== JOB && { subject: { client: [party] } }),
+    event: world.events,
+  };
+}
+
+function fromStall({ line, replies, quietMs }: Stall, { world }: ScenarioTester): Finding {
+  const pendingS = Math.floor((world.now() - line.invokedUs / 1000) / 1000);
+  return {
+    verdict: 'violation',
+    class: 'liveness',
+    check: 'the run finishes',
+    message:
+      `an operation of ${line.client} has been pending for ${pendingS} s. In the last ` +
+      `${quietMs / 1000} s, the test only waited, and ${line.client} was sent ${replies} replies`,
+    kind: 'an operation is pending although its client gets replies',
+    event: world.events,
+  };
+}
+
+function fromFailure(failure: Failure, tester: ScenarioTester): Finding {
+  const isViolation = failure.kind === 'violation';
+  return {
+    verdict: isViolation ? 'violation' : 'crash',
+    class: isViolation ? (tester.checks.failedClass ?? 'safety') : undefined,
+    check: failure.rule,
+    message: failure.message,
+    kind: failure.problemKind,
+    subject: failure.subject,
+    event: failure.event,
+    place: { node: failure.node, incarnation: failure.incarnation, timeUs: failure.timeUs },
+    where: placeOf(failure),
+    // A failed assertion is explained by its message, so only a crash needs a stack.
+    stack: isViolation ? undefined : failure.stack,
+    thrown: tester.world.kernel.failureCause,
+  };
+}
+
+/** Runs the checks. Returns the first violation, or otherwise the first inconclusive result. */
+function judge(scenario: Scenario, tester: ScenarioTester, judging?: Judging): Finding | undefined {
+  const { uncheckedResults } = tester.evidence;
+  uncheckedResults.clear();
+  const run: FinishedRun = {
+    ...finished(tester),
+    noteUnchecked: (text, results) => void uncheckedResults.set(text, results),
+    warn: (text) => tester.warn(text),
+  };
+  let inconclusive: Finding | undefined;
+  for (const check of scenario.checks) {
+    if (!tester.checks.isCounted(check.name)) continue;
+    judging?.(check.name);
+    const found = judgeOne(check, run, tester.cluster, scenario);
+    judging?.();
+    if (found === undefined) continue;
+    const isViolation = found.verdict === 'violation';
+    if (isViolation && tester.checks.noteAdvice(check.name, () => found.message)) continue;
+    const finding = { check: check.name, ...found };
+    if (finding.verdict !== 'unknown') return finding;
+    inconclusive ??= finding;
+  }
+  return inconclusive;
+}
+
+export function finished({ plan, history, world, activity }: ScenarioTester): FinishedRun {
+  return { plan, history: history.lines, counters: world.network.counters, activity };
+}
+
+function isFinding(found: unknown): found is Omit<Finding, 'check'> {
+  if (typeof found !== 'object' || found === null) return false;
+  const { verdict, message } = found as { verdict?: unknown; message?: unknown };
+  return verdicts.includes(verdict as Verdict) && typeof message === 'string';
+}
+
+/** Runs one check. If a user's check throws, the verdict is `crash`. */
+function judgeOne(
+  check: Check,
+  run: FinishedRun,
+  cluster: unknown,
+  { isBuiltIn }: Scenario,
+): Omit<Finding, 'check'> | undefined {
+  try {
+    const found: unknown = guarded(`the check "${check.name}"`, () => check.judge(run, cluster));
+    if ((found as { verdict?: unknown } | undefined)?.verdict === 'pass') return undefined;
+    if (found === undefined || isFinding(found)) return found;
+    throw new Error(
+      'judge() must synchronously return undefined or {verdict, message}, where the verdict is ' +
+        '"violation" or "unknown"',
+    );
+  } catch (error) {
+    const [{ message }, stack] = [describeThrown(error), stackFromCause(error)];
+    if (isBuiltIn === true) return internalError({ message, stack });
+    return {
+      verdict: 'crash',
+      kind: 'the check throws',
+      message: `the check threw an error: ${message}`,
+      stack,
+      thrown: error,
+    };
+  }
+}
+
+/**
+ * Checks the history while the run is in progress, and ends the run as soon as a check finds a
+ * failure with the given key or signature.
+ */
+export function stopAt(wanted: string, scenario: Scenario, tester: ScenarioTester): void {
+  const { history } = tester;
+  const violated = (): void => {
+    history.watcher = undefined;
+    const finding = judge(scenario, tester);
+    const found = finding && identityOfFinding(finding, scenario);
+    if (found && [failureKey(found), found.signature].includes(wanted)) tester.finish();
+  };
+  const run = finished(tester);
+  const watchers = scenario.checks.flatMap(({ watch }) => watch?.(run, violated) ?? []);
+  if (watchers.length === 0) return;
+  const notify = (event: (watcher: HistoryWatcher) => void): void => {
+    try {
+      watchers.forEach(event);
+    } catch {
+      // A watcher threw, because its model cannot interpret an operation. Stop watching, and leave
+      // it to the check at the end of the run to report the error.
+      history.watcher = undefined;
+    }
+  };
+  history.watcher = {
+    called: (line) => notify((watcher) => watcher.called(line)),
+    settled: (line) => notify((watcher) => watcher.settled(line)),
+  };
+}

@@ -1,0 +1,164 @@
+/** Records what a run exercised, so that a pass can say what it did not test. */
+import type { Layers, Scenario } from '../../../definitions/define/scenario.ts';
+import { intendedName } from '../../../definitions/define/misspelled.ts';
+import { HEALED_AT_START, UNUSED_CODE, type RunResult } from '../../../definitions/judge/result.ts';
+import { libraryAssertions } from '../library-assertions.ts';
+import { isUnreadable, type UncheckedResults } from '../../../../porcupine-ts/reading/unchecked.ts';
+
+const NO_OPERATION =
+  'no operation ran. Check that the scenario draws its clients, adds them with t.addClient ' +
+  'and awaits t.clientsDone(), and that their operations return.';
+
+const NO_RESULT = 'no result was checked, because none has the form that the model expects.';
+
+/** The maximum number of unpublished fields in a result. A scenario may look up one per key. */
+const MAX_FIELDS = 5;
+
+/** The layers, invariants and assertions that one run has used. */
+export class PassEvidence {
+  /** True once the scenario has made an assertion, such as `t.expect`. */
+  hasAsserted = false;
+  /** True once the scenario has asked for the plan's clients. */
+  readsClients = false;
+  /** The number of RPCs that the scenario itself has made with `t.call`. */
+  ownCalls = 0;
+  /** The names of the invariants that were evaluated. */
+  readonly invariants: Set<string> = new Set();
+  /** One function per observer of the run, which lists the invariants that it has evaluated. */
+  readonly observers: (() => readonly string[])[] = [];
+  /** The names of the checks that have started to wait for their condition, and have not ended. */
+  readonly waitingChecks: Set<string> = new Set();
+  /** The method of a `t.call` after which `run` returned without waiting for anything. */
+  abandonedCall: string | undefined = undefined;
+  /** The reason why the run must be refused unless it fails. */
+  objection: string | undefined = undefined;
+  /** True if the scenario healed all faults at time 0, and has injected none since. */
+  isHealedAtStart = false;
+  /** The fields that the scenario looked up, but that no node passed to `env.show`. */
+  unpublishedFields: readonly string[] = [];
+  /** The fields that some node passed to `env.show`. */
+  publishedFields: readonly string[] = [];
+  /** The results that the checks could not read, by the text of their warning. */
+  readonly uncheckedResults: Map<string, UncheckedResults> = new Map();
+  private readonly earlierAssertions = libraryAssertions.count;
+  private readonly usedLayers = new Set<string>();
+  /** The layers that the code under test replaces. Undefined until the scenario asks for layers. */
+  private replaced: readonly string[] | undefined = undefined;
+
+  /** Returns the scenario's layers with their replacements, and notes which of these are read. */
+  merge(own: Layers, replacements: Layers): Layers {
+    const layers = { ...own, ...replacements } as Record<string, unknown>;
+    this.replaced ??= Object.keys(replacements).filter((name) => name in own);
+    for (const name of this.unusedLayers()) {
+      let layer = layers[name];
+      Object.defineProperty(layers, name, {
+        get: () => {
+          this.usedLayers.add(name);
+          return layer;
+        },
+        set(value) {
+          layer = value;
+        },
+      });
+    }
+    return layers;
+  }
+
+  /**
+   * Describes the gaps of a run that has passed.
+   * @param code the name of the code under test, or undefined for the reference implementation
+   * @param isIdle true if no operation ran
+   */
+  gaps(
+    scenario: Scenario,
+    code: string | undefined,
+    isIdle: boolean,
+  ): Pick<RunResult, 'vacuity'> & { unchecked: string[]; unmet?: string[]; typos?: string[] } {
+    const vacuity = isIdle && scenario.once !== true ? NO_OPERATION : undefined;
+    const isCodeUnused = code !== undefined && this.usedLayers.size === 0;
+    // The scenarios of a lab or system share layers and invariants, and each uses only some.
+    if (scenario.lab !== undefined || scenario.contract !== undefined) {
+      return {
+        vacuity,
+        unchecked: isCodeUnused ? [`${code}, which ${scenario.name} does not run`] : [],
+        unmet: isCodeUnused ? [UNUSED_CODE] : [],
+      };
+    }
+    if (isCodeUnused) {
+      const advice = 'Check that the scenario takes its functions from t.layers(env).';
+      return { vacuity: `the code under test (${code}) did not run. ${advice}`, unchecked: [] };
+    }
+    const layers = this.unusedLayers().map((name) => `${name}, which the scenario did not use`);
+    return {
+      vacuity,
+      unchecked: [...layers, ...this.unusedChecks(scenario), ...this.scriptGaps()],
+      unmet: [...this.waitingChecks].map(
+        (name) => `run() returned without waiting for "${name}"; add an await`,
+      ),
+      typos: this.misspeltFields(scenario),
+    };
+  }
+
+  /** Returns the fields that tell which results of a passing run were not checked. */
+  resultGaps({ warnings = [] }: RunResult): Partial<RunResult> {
+    const all = [...this.uncheckedResults.values()];
+    if (all.length === 0) return {};
+    return {
+      warnings: [...this.uncheckedResults.keys(), ...warnings],
+      // Several checks may have read the same history.
+      uncheckedResults: Math.max(...all.map(({ count }) => count)),
+      ...(all.some(isUnreadable) && { vacuity: NO_RESULT, isUnreadable: true }),
+    };
+  }
+
+  /** Describes the parts of the scenario's own code that ran, but could not test anything. */
+  private scriptGaps(): string[] {
+    const abandoned = [
+      ...[...this.waitingChecks].map((name) => `"${name}"`),
+      ...(this.abandonedCall === undefined ? [] : [`the reply to t.call of ${this.abandonedCall}`]),
+    ];
+    return [
+      ...abandoned.map((what) => `${what}, because run() returned without awaiting it`),
+      ...this.unpublishedFields
+        .slice(0, MAX_FIELDS)
+        .map((field) => `the field "${field}", which was read but never passed to env.show`),
+      ...(this.isHealedAtStart ? [HEALED_AT_START] : []),
+    ];
+  }
+
+  /**
+   * Correct code never publishes a field such as `panic`, so a field counts only if it resembles a
+   * published one.
+   */
+  private misspeltFields({ invariants = [] }: Scenario): string[] {
+    const { publishedFields: known, unpublishedFields } = this;
+    const unused = invariants.filter(({ name }) => !this.invariants.has(name));
+    const fields = [...unpublishedFields, ...unused.flatMap(({ watches = [] }) => watches)];
+    return [...new Set(fields)].flatMap((field) => {
+      const intended = intendedName(field, known);
+      const isNumbered = intended?.replaceAll(/\d/g, '') === field.replaceAll(/\d/g, '');
+      if (intended === undefined || isNumbered) return [];
+      return `no node passed "${field}" to env.show; did you mean "${intended}"?`;
+    });
+  }
+
+  private unusedLayers(): string[] {
+    return this.replaced?.filter((name) => !this.usedLayers.has(name)) ?? [];
+  }
+
+  private unusedChecks({ invariants = [], checks, once = false }: Scenario): string[] {
+    const hasAsserted = this.hasAsserted || libraryAssertions.count > this.earlierAssertions;
+    if (invariants.length + checks.length === 0 && !hasAsserted && !once) {
+      return [
+        'anything but errors and hangs, because no t.expect, check or invariant ran. ' +
+          'A call of node:assert can throw an error, but is not counted as a check',
+      ];
+    }
+    return invariants
+      .filter(({ name }) => !this.invariants.has(name))
+      .map(
+        ({ name, watches = ['any state'] }) =>
+          `"${name}", because no node passed ${watches.join(' or ')} to env.show`,
+      );
+  }
+}

@@ -1,0 +1,177 @@
+/** Collects the fields of a finished run's {@link RunResult}. */
+import { switchedOff } from '../../../definitions/define/check-switches.ts';
+import { ours, type Implementation } from '../../../definitions/define/implementation.ts';
+import { latencyOf } from '../../../definitions/define/latency.ts';
+import type { Plan } from '../../../definitions/define/plan.ts';
+import type { Scenario } from '../../../definitions/define/scenario.ts';
+import { titleOfCheck } from '../../../definitions/define/check-titles.ts';
+import type { Probe } from '../../../definitions/define/check.ts';
+import { identityOfFinding } from '../../../definitions/judge/failure-key.ts';
+import { ANSWERED_LATE, type RunResult } from '../../../definitions/judge/result.ts';
+import type { Finding } from '../../../definitions/define/verdict.ts';
+import { assumptionsOfPass } from './fault-notes.ts';
+import { isIdle } from './idle-run.ts';
+import { experimentFields } from './measure-run.ts';
+import { passOverview } from '../overview.ts';
+import { unmetWithFaults } from '../../../definitions/judge/result.ts';
+import { UserCodeError } from '../../../common/user-code-error.ts';
+import type { SourceAnalysis } from './own-invariants.ts';
+import type { ScenarioTester } from '../scenario-tester.ts';
+
+const NO_CALLS =
+  '--max-wait had no wait to check, because no client called. Only calls that the scenario ' +
+  'records with t.record count, and the work of a job whose cluster declares onJobProgress.';
+
+export function resultOf(
+  scenario: Scenario,
+  tester: ScenarioTester,
+  finding: Finding | undefined,
+  analysis: SourceAnalysis,
+): RunResult {
+  const { plan, world, history, activity } = tester;
+  const { digest } = world.kernel;
+  history.foldInto(digest);
+  const { counters } = world.network;
+  const { answeredLate, calls, unknown } = counters;
+  const isDeclared = (name: string): boolean => scenario.probes.some((one) => one.name === name);
+  const counts = [...[...world.probes].filter(([name]) => !isDeclared(name)), ...world.counts];
+  const isFaultless = world.faultsBegun + world.crashes + counters.lost === 0;
+  return {
+    format: 1,
+    scenario: scenario.name,
+    seed: plan.seed,
+    verdict: finding?.verdict ?? 'pass',
+    expected: scenario.expect,
+    ...(finding === undefined ? {} : failureFields(finding, scenario)),
+    // A user's invariant is no rule of the lab, even if a built-in check has the same name.
+    ...(tester.ownInvariants.failed !== undefined && {
+      rule: undefined,
+      checkTitle: finding?.check,
+    }),
+    ...tester.ownInvariants.resultFields(finding?.note, analysis),
+    digest: digest.hex(),
+    events: world.events,
+    simMs: world.now(),
+    wallMs: 0,
+    operations: history.completed,
+    sent: counters.sentWithReplies,
+    replies: counters.sentWithReplies - counters.messages,
+    calls: counters.calls,
+    bytes: counters.bytes,
+    latency: latencyOf(history.lines),
+    ...experimentFields(scenario, tester, finding === undefined),
+    activity: {
+      lost: counters.lost,
+      late: counters.late,
+      crashes: world.crashes,
+      ...(unknown === 0 ? {} : { unknown }),
+      ...(answeredLate < Math.max(10, calls / 10) ? {} : { [ANSWERED_LATE]: answeredLate }),
+      ...Object.fromEntries(activity),
+    },
+    ...(isFaultless &&
+      (scenario.lab === undefined || scenario.isChaos === true) && { isFaultless }),
+    ...(tester.table.length === 0 ? {} : { table: tester.table }),
+    ...(tester.checks.advice.size > 0 && { advice: [...tester.checks.advice.values()] }),
+    ...(tester.warnings.size > 0 && { warnings: [...tester.warnings] }),
+    ...(tester.outputHash !== undefined && {
+      outputDigest: (tester.outputHash >>> 0).toString(16),
+    }),
+    ...tester.programFields(),
+    probes: hitProbes(scenario, tester),
+    ...(counts.length > 0 && { counts: Object.fromEntries(counts) }),
+    awaited: scenario.probes.filter((probe) => appliesTo(probe, plan)).map((probe) => probe.name),
+    repro: '',
+  };
+}
+
+/**
+ * Counts the hits of each probe. A probe that throws, as after a failed setup, counts as not hit.
+ */
+function hitProbes({ probes }: Scenario, tester: ScenarioTester): Record<string, number> {
+  const seen = probes.filter((probe) => {
+    try {
+      return probe.seen?.(tester, tester.cluster) === true;
+    } catch {
+      return false;
+    }
+  });
+  return Object.fromEntries([
+    ...seen.map(({ name }) => [name, 1] as const),
+    ...tester.world.probes,
+  ]);
+}
+
+/**
+ * Returns true if a run of the plan is expected to reach the coverage probe. Also returns true if
+ * `probe.when` throws.
+ */
+function appliesTo(probe: Probe, plan: Plan): boolean {
+  try {
+    return probe.when?.(plan) !== false;
+  } catch {
+    return true;
+  }
+}
+
+function failureFields(finding: Finding, scenario: Scenario): Partial<RunResult> {
+  const rule = scenario.ruleOf?.(finding.check, finding.subject);
+  return {
+    class: finding.class,
+    ...identityOfFinding(finding, scenario),
+    checkTitle: titleOfCheck(finding.check, scenario.checkTitles),
+    ...(rule !== undefined && { rule }),
+    reason: finding.message,
+    event: finding.event,
+    ...(finding.place !== undefined && { place: finding.place }),
+    where: finding.where,
+    story: finding.story,
+    ...(finding.subject !== undefined && { subject: finding.subject }),
+    ...(finding.note !== undefined && { note: finding.note }),
+    ...(finding.brokenAssumptions && { brokenAssumptions: finding.brokenAssumptions }),
+    ...(finding.excusingAssumptions && { excusingAssumptions: finding.excusingAssumptions }),
+    ...(finding.strategy !== undefined && { strategy: finding.strategy }),
+  };
+}
+
+/**
+ * Adds to a passing result what the run did not test.
+ * @throws UserCodeError if the run has relied on something that a real system would lack
+ */
+export function withGaps(
+  result: RunResult,
+  scenario: Scenario,
+  tester: ScenarioTester,
+  implementation: Implementation = ours,
+): RunResult {
+  if (tester.evidence.objection !== undefined) throw new UserCodeError(tester.evidence.objection);
+  const code = implementation === ours ? undefined : implementation.name;
+  const gaps = tester.evidence.gaps(scenario, code, isIdle(scenario, tester));
+  const { unchecked: unevaluated, unmet, ...own } = tester.ownInvariants.passFields();
+  const hasNoCalls =
+    tester.plan.maxWaitMs !== undefined && tester.faultPhase.waits?.longest === undefined;
+  const { vacuity, unchecked } = gaps;
+  const neverMet = [...unmet, ...(gaps.unmet ?? [])];
+  const asked = { unmet: [...neverMet, ...(gaps.typos ?? [])], unchecked };
+  // After `t.keepHealthy`, the faults of the other nodes continue.
+  const hasEndedFaults = tester.plan.faults.length > 0 && tester.faults.confinement === undefined;
+  const all = hasEndedFaults ? unmetWithFaults(asked) : asked.unmet;
+  unchecked.push(
+    ...unevaluated,
+    ...switchedOff(scenario.params.shape, tester.plan.params),
+    ...tester.skippedChecks,
+    ...(scenario.unchecked?.(tester.cluster) ?? []),
+  );
+  return {
+    ...result,
+    ...passOverview(scenario, tester),
+    ...tester.faultPhase.passFields(),
+    ...assumptionsOfPass(scenario, tester),
+    ...(vacuity !== undefined && { vacuity }),
+    ...(hasNoCalls && { hasNoCalls, vacuity: NO_CALLS }),
+    ...own,
+    ...(unchecked.length > 0 && { unchecked }),
+    ...(all.length > 0 && { unmet: all }),
+    ...(neverMet.length > 0 && { neverMet }),
+    ...tester.evidence.resultGaps(result),
+  };
+}
