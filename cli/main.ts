@@ -12,7 +12,7 @@ import { addDemo, addExplore, addList, addRun, addSweep } from './definitions/ru
 import { addCompletion, addDoctor, addInit } from './definitions/setup.ts';
 import { UnknownOptionError } from './options/experiment-options.ts';
 import { projectVersionNote } from './options/project-version.ts';
-import { type PackOptions, rejectRepeatedOptions } from './options/target-options.ts';
+import { type PackOptions, rejectRepeatedOptions } from './options/fixture-options.ts';
 import { formatHelp, formatShortHelp, HELP_ALL } from './short-help.ts';
 import { forgetNotes } from './terminal/output.ts';
 import { overrideProgress, setIdle, watchTerminal } from './terminal/progress.ts';

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { bugsOf } from '../framework/pack/pack.ts';
 import { packs } from './catalogue.ts';
 import { proveBug } from './testing/prove-bug.ts';
 
@@ -9,7 +8,7 @@ import { proveBug } from './testing/prove-bug.ts';
  */
 const MAX_SEEDS = 500;
 
-const bugs = packs.flatMap((pack) => bugsOf(pack).map((bug) => [bug.id, bug, pack] as const));
+const bugs = packs.flatMap((pack) => pack.bugs.map((bug) => [bug.id, bug, pack] as const));
 
 test.each(bugs)('%s is caught by each of its scenarios', async (_, bug, pack) => {
   expect(await proveBug(pack, bug, MAX_SEEDS)).toHaveLength(bug.scenarios.length);

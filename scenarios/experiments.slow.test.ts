@@ -3,7 +3,7 @@ import type { Plan } from '../framework/definitions/define/plan.ts';
 import { defineScenario } from '../framework/definitions/define/scenario.ts';
 import { parseExperiment, type Settings } from '../framework/harness/experiment/settings.ts';
 import { parsePlan } from '../framework/definitions/files/plan-file.ts';
-import { Target } from '../framework/loader/load/node-target.ts';
+import { Fixture } from '../framework/loader/load/node-fixture.ts';
 import { makePlan, type PlanOverrides } from '../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';
@@ -252,12 +252,12 @@ test("a failure under duplicated puts names the lab's assumption", async () => {
 });
 
 test('an experiment runs the plan that was drawn to check its settings', async () => {
-  const draw = vi.spyOn(Target.prototype, 'draw');
+  const draw = vi.spyOn(Fixture.prototype, 'draw');
   onTestFinished(() => draw.mockRestore());
   const overrides = { experiment: parseExperiment({ time: '1s' }) };
-  const target = await Target.open(registry, { scenario: 'kv', overrides, firstSeed: '7' }, {});
+  const fixture = await Fixture.open(registry, { scenario: 'kv', overrides, firstSeed: '7' }, {});
   const seedOfRun = async (seed: string): Promise<string> =>
-    (await target.run({ from: { seed }, isTraced: false })).plan.seed;
+    (await fixture.run({ from: { seed }, isTraced: false })).plan.seed;
 
   expect([await seedOfRun('7'), await seedOfRun('8')]).toEqual(['7', '8']);
   expect(draw.mock.calls.map(([seed]) => seed)).toEqual(['7', '8']);

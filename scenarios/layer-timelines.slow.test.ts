@@ -14,13 +14,13 @@ import { traceTasks } from './lab1-mapreduce/task-trace.ts';
 import { MachineTrace, UNSHARDED } from './lab4-kvraft/machine-trace.ts';
 import { packs } from './catalogue.ts';
 import { userModules } from './node-catalogue.ts';
-import { Target } from '../framework/loader/load/node-target.ts';
+import { Fixture } from '../framework/loader/load/node-fixture.ts';
 
 const registry = new Registry(packs);
 
 async function run(scenario: string, bug: string, isTraced: boolean): Promise<JobReport> {
-  const target = await Target.open(registry, { scenario, bug, overrides: {} }, userModules);
-  return await target.run({ from: { seed: '1' }, isTraced });
+  const fixture = await Fixture.open(registry, { scenario, bug, overrides: {} }, userModules);
+  return await fixture.run({ from: { seed: '1' }, isTraced });
 }
 
 /** Returns the timeline of a known bug's first seed, with single spaces between its words. */

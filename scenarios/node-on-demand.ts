@@ -1,7 +1,7 @@
 import { runnableScenarios } from '../framework/pack/registry.ts';
 import { withoutAlias } from '../framework/definitions/define/lab-alias.ts';
-import { bugsOf, mainScenarioOf, type Pack } from '../framework/pack/pack.ts';
-import { isPath, type PacksOfFile } from '../framework/loader/load/node-load-target.ts';
+import { mainScenarioOf, type Pack } from '../framework/pack/pack.ts';
+import { isPath, type PacksOfFile } from '../framework/loader/load/node-load-fixture.ts';
 import type { CatalogueFor } from '../framework/loader/workers/node-worker.ts';
 import { courseLayers } from './lab-components.ts';
 import { loaders, userModules } from './node-user-modules.ts';
@@ -83,7 +83,9 @@ export const catalogueFor: CatalogueFor = async (spec) => {
   const packs = isNamed ? await packsFor(scenario, impl !== undefined) : undefined;
   const hasBug =
     typeof bug !== 'string' ||
-    packs?.flatMap(bugsOf).some(({ id, edit }) => id === bug.toUpperCase() && edit === undefined);
+    packs
+      ?.flatMap((pack) => pack.bugs)
+      .some(({ id, edit }) => id === bug.toUpperCase() && edit === undefined);
   return packs !== undefined && hasBug === true
     ? { packs, userModules, loaders }
     : await import('./node-catalogue.ts');

@@ -5,7 +5,7 @@ import { packs } from './catalogue.ts';
 import { Registry } from '../framework/pack/registry.ts';
 import type { RunResult } from '../framework/definitions/judge/result.ts';
 import { userModules } from './node-catalogue.ts';
-import { Target } from '../framework/loader/load/node-target.ts';
+import { Fixture } from '../framework/loader/load/node-fixture.ts';
 
 const text = readFileSync(new URL('../docs/questions.md', import.meta.url), 'utf8');
 const registry = new Registry(packs);
@@ -50,8 +50,8 @@ describe('docs/questions.md', () => {
 
   const resultOf = async ({ scenario, bug, seed, params }: Line): Promise<RunResult> => {
     const spec = { scenario, overrides: { params }, bug };
-    const target = await Target.open(registry, spec, userModules);
-    return (await target.run({ from: { seed }, isTraced: false })).result;
+    const fixture = await Fixture.open(registry, spec, userModules);
+    return (await fixture.run({ from: { seed }, isTraced: false })).result;
   };
 
   const plans = new Map(

@@ -1,4 +1,4 @@
-import type { TargetSpec } from '../framework/harness/job/job.ts';
+import type { FixtureSpec } from '../framework/harness/job/job.ts';
 import { describe, expect, test } from 'vitest';
 import { packs } from './catalogue.ts';
 import type { JsonObject } from '../framework/definitions/define/plan.ts';
@@ -8,7 +8,7 @@ import { userModules } from './node-catalogue.ts';
 import type { SweepSummary } from '../framework/harness/sweep/summary.ts';
 import { summarise } from '../framework/harness/sweep/tally.ts';
 import { activityText } from '../framework/report/text/run.ts';
-import { Target } from '../framework/loader/load/node-target.ts';
+import { Fixture } from '../framework/loader/load/node-fixture.ts';
 import { packageFile } from '../framework/common/node-package-file.ts';
 
 const registry = new Registry(packs);
@@ -48,14 +48,14 @@ function names(lab: number, isChaosToo: boolean): string[] {
 
 const show = (text: string): void => void process.stdout.write(`${text}\n`);
 
-async function sweep(spec: TargetSpec, seeds: number): Promise<SweepSummary> {
-  const target = await Target.open(registry, spec, userModules);
+async function sweep(spec: FixtureSpec, seeds: number): Promise<SweepSummary> {
+  const fixture = await Fixture.open(registry, spec, userModules);
   const results: RunResult[] = [];
-  for (let seed = 1; seed <= (target.info.once ? 1 : seeds); seed++) {
-    results.push((await target.run({ from: { seed: String(seed) }, isTraced: false })).result);
+  for (let seed = 1; seed <= (fixture.info.once ? 1 : seeds); seed++) {
+    results.push((await fixture.run({ from: { seed: String(seed) }, isTraced: false })).result);
   }
   const { atLeast } = registry.scenario(spec.scenario);
-  const summary = summarise(spec.scenario, results, target.info.probes, false, atLeast);
+  const summary = summarise(spec.scenario, results, fixture.info.probes, false, atLeast);
   const medians = summary.activity.map((row): [string, number] => [row.name, row.median]);
   show(`${spec.scenario}: ${results.length} seeds, digest ${summary.digest}`);
   show(`  median ${activityText(medians)}`);
@@ -67,7 +67,7 @@ const editions = (lab: number): JsonObject[] =>
   lab === 1 ? [{ edition: 2025 }, { edition: 2026 }] : [{}];
 
 interface Row {
-  readonly spec: TargetSpec;
+  readonly spec: FixtureSpec;
   readonly seeds: number;
 }
 

@@ -109,7 +109,7 @@ export const groupRules: GroupRules = {
 };
 
 /** Returns a group's initial shards, before it has applied any request. */
-export function bornShards(shards: number, owned: readonly number[]): Shard[] {
+export function initialShards(shards: number, owned: readonly number[]): Shard[] {
   return Array.from({ length: shards }, (_, i) =>
     owned.includes(i)
       ? { status: 'serving', num: FIRST_NUM, entries: new Map() }

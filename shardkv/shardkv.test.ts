@@ -291,7 +291,7 @@ describe('the controller', () => {
     cluster.run('quick', async ({ env, ctrler }) => {
       await env.sleep(500);
       results.push(await ctrler.initController());
-      for (const id of serversOf(2)) cluster.world.holdDown(id);
+      for (const id of serversOf(2)) cluster.world.crashAndHold(id);
     });
     await cluster.until(60_000);
 
@@ -304,13 +304,13 @@ describe('the controller', () => {
     const both = joined(FIRST, { 2: serversOf(2), 3: serversOf(3) });
     cluster.run('c', async ({ env, ctrler }) => {
       await ctrler.initConfig(FIRST);
-      for (const id of serversOf(3)) cluster.world.holdDown(id);
+      for (const id of serversOf(3)) cluster.world.crashAndHold(id);
       env.spawn('change', async () => {
         seen.push(await ctrler.changeConfigTo(both));
       });
       await env.sleep(2000);
       seen.push(cluster.world.shown.get('g2.0')?.get('serves'), await ctrler.queryNext!());
-      for (const id of serversOf(3)) cluster.world.letUp(id);
+      for (const id of serversOf(3)) cluster.world.releaseHold(id);
     });
     await cluster.until(10_000);
 
@@ -375,7 +375,7 @@ describe('the clerk', () => {
     const seen: unknown[] = [];
     cluster.run('c', async ({ env, ctrler }) => {
       await ctrler.initConfig(FIRST);
-      for (const id of serversOf(1)) cluster.world.holdDown(id);
+      for (const id of serversOf(1)) cluster.world.crashAndHold(id);
       const stopped = Object.create(env, { now: { value: () => 0 } }) as Env;
       const groups = (): GroupClerk =>
         makeGroupClerk(
@@ -445,7 +445,7 @@ describe('the clerk', () => {
     cluster.run('c', async ({ env, ctrler, clerk }) => {
       await ctrler.initConfig(FIRST);
       await clerk.put(key, 'v', 0);
-      for (const id of serversOf(3)) cluster.world.holdDown(id);
+      for (const id of serversOf(3)) cluster.world.crashAndHold(id);
       env.spawn('change', async () => void (await ctrler.changeConfigTo(both)));
       await env.sleep(500);
       seen.push((await clerk.get(key)).value, (await ctrler.query()).num);

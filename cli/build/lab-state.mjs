@@ -5,7 +5,9 @@ import { SourceMap } from 'node:module';
 import { build } from 'esbuild';
 import { LAB_FILE, root } from './records.cjs';
 
-/** @typedef {typeof import('../../framework/loader/user-code/internal/module-state.ts')} Analysis */
+/**
+ * @typedef {typeof import('../../framework/loader/user-code/internal/module-state.ts')} Analysis
+ */
 
 const ANALYSIS = 'framework/loader/user-code/internal/module-state.ts';
 

@@ -1,13 +1,13 @@
 import pc from 'picocolors';
 import { listedPacks, packs, packsNamed } from '../../scenarios/loaded-packs.ts';
-import { bugsOf, courseCatchOf } from '../../framework/pack/pack.ts';
+import { courseCatchOf } from '../../framework/pack/pack.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import type { KnownBug } from '../../framework/definitions/define/known-bug.ts';
 import { ExitCode } from '../../framework/definitions/judge/exit-code.ts';
 import { courseText } from '../../tools/grade/matrix/words.ts';
 import { wrap } from '../../framework/report/text/run.ts';
 import { quoted } from '../../framework/report/shell-word.ts';
-import type { PackOptions } from '../options/target-options.ts';
+import type { PackOptions } from '../options/fixture-options.ts';
 import { UsageError } from '../../framework/common/usage-error.ts';
 import { print, printJson } from '../terminal/output.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';
@@ -30,7 +30,7 @@ export function listBugs(filter: string | undefined, options: ListBugsOptions): 
     return ExitCode.asExpected;
   }
   for (const pack of packs) {
-    const members = bugsOf(pack).filter((bug) => bugs.includes(bug));
+    const members = pack.bugs.filter((bug) => bugs.includes(bug));
     if (members.length > 0) print(pc.bold(pack.title));
     for (const { id, title } of members) print(`  ${id.padEnd(5)} ${title}`);
   }
@@ -47,7 +47,7 @@ function selectBugs(filter: string | undefined, lab: string | undefined): readon
     throw new UsageError(`--lab: there are no known bugs for lab ${lab}. Choose one of ${labs}.`);
   }
   if (filter === undefined) return ofLab;
-  const ofSystem = packsNamed(filter).flatMap(bugsOf);
+  const ofSystem = packsNamed(filter).flatMap((pack) => pack.bugs);
   const matches = ofLab.filter((bug) =>
     ofSystem.length > 0
       ? ofSystem.includes(bug)

@@ -11,7 +11,7 @@ import { failureHead, seconds, verdictText, wrap } from '../../framework/report/
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import { Digest, hashString } from '../../sim/index.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
-import type { TargetOptions } from '../options/target-options.ts';
+import type { FixtureOptions } from '../options/fixture-options.ts';
 import { onInterrupt } from '../terminal/interrupt.ts';
 import { print } from '../terminal/output.ts';
 import { ProgressLine } from '../terminal/progress.ts';
@@ -52,7 +52,7 @@ const JOBS = 1;
 const PACKS_AT_ONCE = 2;
 
 /** The experiment in which the demo finds a stale read. A known bug's report shows no solution. */
-const STALE_READ: TargetOptions = {
+const STALE_READ: FixtureOptions = {
   bug: 'K11',
   partition: ['leader@1s..3s'],
   time: '3s',

@@ -1,7 +1,6 @@
 import pc from 'picocolors';
 import { fieldsText } from '../../framework/common/value-text.ts';
 import { exampleOperations } from '../../framework/definitions/define/script.ts';
-import { bugsOf } from '../../framework/pack/pack.ts';
 import { alignColumns } from '../../framework/report/text/table.ts';
 import {
   listedPacks,
@@ -72,7 +71,7 @@ function printOverview(): void {
   const rows = packs.map((pack) => [
     scenarioPrefixes(pack).join(', '),
     String(pack.scenarios.length),
-    String(bugsOf(pack).length),
+    String(pack.bugs.length),
     pack.lab === undefined ? pack.title : `Lab ${pack.lab}: ${pack.title}`,
   ]);
   const headings = ['name', 'scenarios', 'bugs', 'description'];

@@ -20,7 +20,7 @@ import { pageWidth } from '../../framework/report/text/node-width.ts';
 import { seedRange, parseBail } from '../options/seeds.ts';
 import { TestRunner } from '../running/test-runner.ts';
 import type { TestResults } from '../../tools/grade/run-test.ts';
-import type { CodeOptions } from '../options/target-options.ts';
+import type { CodeOptions } from '../options/fixture-options.ts';
 import { unlessClosed } from '../../framework/loader/workers/node-workers.ts';
 import { parseLabs } from '../options/labs.ts';
 import { printsText, type ReporterOptions } from '../options/reporters.ts';

@@ -9,15 +9,15 @@ import { traceLine } from '../../framework/report/text/trace.ts';
 import { failureBlock, gapLines, verdictText } from '../../framework/report/text/run.ts';
 import { endIdleThreads } from '../../framework/loader/workers/node-idle-threads.ts';
 import type { AloneAnswer, AloneOrder } from '../../framework/loader/workers/node-alone.ts';
-import type { Job, JobReport, TargetSpec } from '../../framework/harness/job/job.ts';
+import type { Job, JobReport, FixtureSpec } from '../../framework/harness/job/job.ts';
 import { print, printJson } from '../terminal/output.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';
 import { CATALOGUE, Runs } from '../runs.ts';
 import { forEachSeed, type EachSeedOptions } from '../options/seeds.ts';
-import type { TargetOptions } from '../options/target-options.ts';
-import { targetSpec } from '../options/target-spec.ts';
+import type { FixtureOptions } from '../options/fixture-options.ts';
+import { fixtureSpec } from '../options/fixture-spec.ts';
 
-export interface VerifyOptions extends TargetOptions, EachSeedOptions {
+export interface VerifyOptions extends FixtureOptions, EachSeedOptions {
   readonly json?: boolean;
 }
 
@@ -59,7 +59,7 @@ async function verifySeed(
     ['again', () => first.run(traced)],
     ['after another seed', async () => (await second.run(before)) && (await second.run(traced))],
     ['without a trace', () => second.run(untraced)],
-    ['in a main thread', () => runAlone(targetSpec(scenario, options), traced, interrupted)],
+    ['in a main thread', () => runAlone(fixtureSpec(scenario, options), traced, interrupted)],
   ];
   const trials: Trial[] = [];
   try {
@@ -79,7 +79,7 @@ async function verifySeed(
 
 /** Runs a job on the main thread of a child process. Returns undefined if interrupted. */
 function runAlone(
-  spec: TargetSpec,
+  spec: FixtureSpec,
   job: Job,
   interrupted: AbortSignal,
 ): Promise<JobReport | undefined> {

@@ -1,5 +1,4 @@
 import type { Command, Option } from 'commander';
-import { bugsOf } from '../../framework/pack/pack.ts';
 import { schedules } from '../../framework/definitions/define/world-choices.ts';
 import { packs } from '../../scenarios/loaded-packs.ts';
 import { labsAndParts, suiteOf } from '../../tools/grade/suite.ts';
@@ -15,7 +14,7 @@ import {
 export const FILES = ':files';
 
 const scenarios = (): string[] => packs.flatMap((pack) => pack.scenarios.map(({ name }) => name));
-const bugIds = (): string[] => packs.flatMap((pack) => bugsOf(pack).map(({ id }) => id));
+const bugIds = (): string[] => packs.flatMap((pack) => pack.bugs.map(({ id }) => id));
 
 /** The completions for the values of options that have no fixed list of choices. */
 const VALUES: Readonly<Record<string, () => readonly string[]>> = {

@@ -1,7 +1,7 @@
 /** Options and help of `faultlab bugs`. */
 import type { Command } from 'commander';
 import { numberOfLab } from '../options/lab-names.ts';
-import { collect, withPacks } from '../options/target-options.ts';
+import { collect, withPacks } from '../options/fixture-options.ts';
 import { JOBS } from './shared.ts';
 import { OutputOption } from '../options/output-options.ts';
 

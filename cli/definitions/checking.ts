@@ -1,6 +1,6 @@
 /** Options and help of the commands that check linearizability and determinism. */
 import { Option, type Command } from 'commander';
-import { withTargetOptions } from '../options/target-options.ts';
+import { withFixtureOptions } from '../options/fixture-options.ts';
 import { SCENARIO } from './shared.ts';
 import { OutputOption } from '../options/output-options.ts';
 
@@ -88,7 +88,7 @@ export function addVerify(root: Command): void {
     .option('--seeds <from..to>', 'verify each seed of a range')
     .option('--count <n>', 'verify seeds 1 to n')
     .option('--json', 'print the digests (run hashes) as one line of JSON');
-  withTargetOptions(command).action(async (scenario, options) => {
+  withFixtureOptions(command).action(async (scenario, options) => {
     const { verifyCommand } = await import('../commands/verify.ts');
     process.exitCode = await verifyCommand(scenario, options);
   });

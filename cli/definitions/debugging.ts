@@ -5,9 +5,9 @@ import { topics } from '../../sim/trace/topic.ts';
 import {
   collect,
   withPacks,
-  withTargetOptions,
+  withFixtureOptions,
   referenceOption,
-} from '../options/target-options.ts';
+} from '../options/fixture-options.ts';
 import { RUN } from './shared.ts';
 import { OutputOption } from '../options/output-options.ts';
 
@@ -88,7 +88,7 @@ export function addReplay(root: Command): void {
     .addOption(new OutputOption('--shiviz <file>', SHIVIZ))
     .option('--json', 'print one line of JSON per event')
     .addHelpText('after', EXPORT_HELP);
-  withTargetOptions(command).action(async (named, options) => {
+  withFixtureOptions(command).action(async (named, options) => {
     process.exitCode = await replay(named, options);
   });
 }
@@ -115,7 +115,7 @@ export function addShrink(root: Command): void {
     .option('--max-runs <n>', 'maximum number of runs to try (default: 1000)')
     .option('--save [name]', 'also save the shrunk plan as a regression test')
     .option('--json', 'print the sizes, the result and the plan as one line of JSON');
-  withTargetOptions(command).action(async (what, options) => {
+  withFixtureOptions(command).action(async (what, options) => {
     const { shrinkCommand } = await import('../commands/shrink/shrink.ts');
     const { namedOrLastRun } = await import('../options/last-report.ts');
     process.exitCode = await shrinkCommand(namedOrLastRun(what), options);
@@ -142,7 +142,7 @@ export function addView(root: Command): void {
     .option('--no-source', 'leave your source code and its recorded values out of the page')
     .option('--no-open', 'do not open a browser')
     .option('--json', "print the page's location as one line of JSON");
-  withTargetOptions(command).action(async (what, options) => {
+  withFixtureOptions(command).action(async (what, options) => {
     const { viewCommand } = await import('../commands/view/view.ts');
     process.exitCode = await viewCommand(what, options);
   });
@@ -184,7 +184,7 @@ export function addDiff(root: Command): void {
     .option('--seed <seed>', `${SEED}; give it twice to compare two seeds`, collect)
     .option('--json', 'print all differences as one line of JSON')
     .addHelpText('after', '\nExit codes: 0 the runs are identical, 1 they differ, 64 bad input.');
-  withTargetOptions(command).action(async (runs, options) => {
+  withFixtureOptions(command).action(async (runs, options) => {
     const { diffCommand } = await import('../commands/diff/diff.ts');
     process.exitCode = await diffCommand(runs, options);
   });

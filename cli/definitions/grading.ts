@@ -1,7 +1,12 @@
 /** Options and help of the commands that test a lab solution. */
 import type { Command } from 'commander';
 import { gradeHelp } from '../commands/grade/help.ts';
-import { collect, referenceOption, withCodeOptions, withPacks } from '../options/target-options.ts';
+import {
+  collect,
+  referenceOption,
+  withCodeOptions,
+  withPacks,
+} from '../options/fixture-options.ts';
 import { JOBS, noShrinkOption, withSeedRange, withResultOptions } from './shared.ts';
 import { OutputOption } from '../options/output-options.ts';
 

@@ -1,6 +1,6 @@
 /** Options and help of the commands that present measurements and saved results. */
 import type { Command } from 'commander';
-import { collect, withPacks } from '../options/target-options.ts';
+import { collect, withPacks } from '../options/fixture-options.ts';
 import { JOBS, REPORTERS, RUNS_CSV } from './shared.ts';
 import { OutputOption } from '../options/output-options.ts';
 

@@ -2,7 +2,7 @@
 import { Option, type Command } from 'commander';
 import { traceLevels } from '../../sim/trace/level.ts';
 import { numberOfLab } from '../options/lab-names.ts';
-import { withPacks, collect, withTargetOptions } from '../options/target-options.ts';
+import { withPacks, collect, withFixtureOptions } from '../options/fixture-options.ts';
 import {
   JOBS,
   RUNS_CSV,
@@ -34,7 +34,7 @@ export function addRun(root: Command): void {
     .option('--update', "replace a regression's plan with a variation that still fails")
     .option('--out <folder>', 'write the output files of the job to this new or empty folder')
     .option('--json', 'print the result as one line of JSON');
-  withTargetOptions(command).action(async (scenario, options) => {
+  withFixtureOptions(command).action(async (scenario, options) => {
     const { runCommand } = await import('../commands/run/run.ts');
     process.exitCode = await runCommand(scenario, options);
   });
@@ -77,7 +77,7 @@ export function addSweep(root: Command): void {
         'index from the CI or Slurm environment',
     );
   withResultOptions(command, 'print one line of JSON per seed, then a summary');
-  withTargetOptions(command).action(async (scenarios, options) => {
+  withFixtureOptions(command).action(async (scenarios, options) => {
     if (options.measure !== undefined && options.vary === undefined)
       throw new UsageError('--measure chooses the columns of a comparison, so it needs --vary');
     const { sweepCommand } = await import('../commands/sweep/sweep.ts');
@@ -127,7 +127,7 @@ export function addExplore(root: Command): void {
     }
     return parsed;
   };
-  withTargetOptions(command).action(async (what, options) => {
+  withFixtureOptions(command).action(async (what, options) => {
     const { exploreCommand } = await import('../commands/explore.ts');
     const { crash } = options as { crash?: string | true };
     const isTime = crash === true || /^\d/.test(crash ?? '');

@@ -7,7 +7,7 @@ import {
   rangeText,
 } from '../../framework/definitions/define/seed-range.ts';
 import { GRADE_ONLY, gradescopeFile, parseReporters } from '../options/reporters.ts';
-import { collect } from '../options/target-options.ts';
+import { collect } from '../options/fixture-options.ts';
 import { UsageError } from '../../framework/common/usage-error.ts';
 
 export const SCENARIO =

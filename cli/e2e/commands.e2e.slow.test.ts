@@ -10,7 +10,6 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { bugsOf } from '../../framework/pack/pack.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 import { parseTrace } from '../../framework/definitions/files/trace-file.ts';
 import { VERSION } from '../../framework/common/version.ts';
@@ -591,7 +590,7 @@ describe('bugs', () => {
     expect(new Set(rows.map((row) => row['lab']))).toEqual(new Set([3]));
   });
 
-  const ids = packs.flatMap((pack) => bugsOf(pack).map(({ id }) => id));
+  const ids = packs.flatMap((pack) => pack.bugs.map(({ id }) => id));
 
   test('list', async () => {
     const text = await faultlab('bugs list');

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { UsageError } from '../../framework/common/usage-error.ts';
 import { seedsIn } from '../../framework/definitions/define/seed-range.ts';
 import { parseDuration, seedRange, type SeedOptions } from './seeds.ts';
-import { targetSpec } from './target-spec.ts';
+import { fixtureSpec } from './fixture-spec.ts';
 
 describe('which seeds a sweep runs', () => {
   test.each<[SeedOptions, string[]]>([
@@ -65,7 +65,7 @@ describe('durations', () => {
   });
 });
 
-describe('converting options to a target spec', () => {
+describe('converting options to a fixture spec', () => {
   test.each([
     ['clients=3', { clients: 3 }],
     ['fast=true', { fast: true }],
@@ -75,24 +75,24 @@ describe('converting options to a target spec', () => {
     ['list=[1,2]', { list: [1, 2] }],
     ['empty=', { empty: '' }],
   ])('--set %s', (pair, params) => {
-    expect(targetSpec('s', { set: [pair] }).overrides.params).toEqual(params);
+    expect(fixtureSpec('s', { set: [pair] }).overrides.params).toEqual(params);
   });
 
   test('the last --set of a param wins', () => {
-    expect(targetSpec('s', { set: ['a=1', 'a=2'] }).overrides.params).toEqual({ a: 2 });
+    expect(fixtureSpec('s', { set: ['a=1', 'a=2'] }).overrides.params).toEqual({ a: 2 });
   });
 
   test.each(['clients', '=3', ''])('--set %j is rejected', (pair) => {
-    expect(() => targetSpec('s', { set: [pair] })).toThrow(/--set: expected key=value, not/);
+    expect(() => fixtureSpec('s', { set: [pair] })).toThrow(/--set: expected key=value, not/);
   });
 
   test('--faults none removes the faults, and omitting it keeps the drawn ones', () => {
-    expect(targetSpec('s', { faults: 'none' }).overrides.faults).toEqual([]);
-    expect(targetSpec('s', {}).overrides.faults).toBeUndefined();
-    expect(() => targetSpec('s', { faults: 'no-such.json' })).toThrow(/no-such\.json: cannot be/);
+    expect(fixtureSpec('s', { faults: 'none' }).overrides.faults).toEqual([]);
+    expect(fixtureSpec('s', {}).overrides.faults).toBeUndefined();
+    expect(() => fixtureSpec('s', { faults: 'no-such.json' })).toThrow(/no-such\.json: cannot be/);
   });
 
   test('--impl and --bug together are rejected', () => {
-    expect(() => targetSpec('s', { impl: 'a.ts', bug: 'KV1' })).toThrow(/cannot be combined with/);
+    expect(() => fixtureSpec('s', { impl: 'a.ts', bug: 'KV1' })).toThrow(/cannot be combined with/);
   });
 });

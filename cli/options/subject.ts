@@ -15,7 +15,7 @@ import type { Job } from '../../framework/harness/job/job.ts';
 import { UsageError } from '../../framework/common/usage-error.ts';
 import type { EachSeedOptions } from './seeds.ts';
 import { unpackSentFailure } from './sent-failure.ts';
-import type { TargetOptions } from './target-options.ts';
+import type { FixtureOptions } from './fixture-options.ts';
 import { readText } from '../../framework/common/node-read-text.ts';
 import type { CodeRuntime } from '../../framework/definitions/define/code-runtime.ts';
 import {
@@ -29,7 +29,7 @@ import { optionName } from '../../framework/harness/experiment/fault-options.ts'
 import { settingNames } from '../../framework/harness/experiment/settings.ts';
 
 /** The options of a command that takes one run as its argument. */
-export interface SubjectOptions extends TargetOptions, EachSeedOptions {}
+export interface SubjectOptions extends FixtureOptions, EachSeedOptions {}
 
 /** The run that a command's argument refers to, with anything that was saved about it. */
 export interface Subject {
@@ -38,7 +38,7 @@ export interface Subject {
    * The options for opening the scenario. For a saved plan, they select the code that the plan
    * names, unless the command line selects other code.
    */
-  readonly choices: TargetOptions;
+  readonly choices: FixtureOptions;
   readonly isOtherCode: boolean;
   readonly job: Job;
   /** Path of the plan file, if the run comes from one. */

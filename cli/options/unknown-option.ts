@@ -19,8 +19,8 @@ import { loadPacks } from '../load-packs.ts';
 import { scenarioNamed } from '../scenario-help.ts';
 import type { UnknownOptionError } from './experiment-options.ts';
 import { FIXED_BY_PLAN, planFileOf } from './subject.ts';
-import type { PackOptions } from './target-options.ts';
-import { targetSpec } from './target-spec.ts';
+import type { PackOptions } from './fixture-options.ts';
+import { fixtureSpec } from './fixture-spec.ts';
 
 /** Returns the whole message for an unknown option. */
 export async function unknownOptionText(error: UnknownOptionError): Promise<string> {
@@ -102,10 +102,10 @@ function sentences(start: string, { text, problem }: Advice, end: string = ''): 
 /** Returns the error that some options cause while a run is planned, if any. */
 function problemWith(
   scenario: Scenario | undefined,
-  options: Parameters<typeof targetSpec>[1],
+  options: Parameters<typeof fixtureSpec>[1],
 ): string | undefined {
   try {
-    const { overrides } = targetSpec(scenario?.name ?? '', options);
+    const { overrides } = fixtureSpec(scenario?.name ?? '', options);
     if (scenario !== undefined) makePlan(scenario, '1', overrides);
     return undefined;
   } catch (error) {
@@ -121,7 +121,7 @@ function adviceOf(
   value: string | undefined,
 ): string[] {
   const params = Object.keys(scenario?.params.shape ?? {});
-  const given = command.opts<Parameters<typeof targetSpec>[1]>();
+  const given = command.opts<Parameters<typeof fixtureSpec>[1]>();
   /** Repeats the user's value only if it is known to work there. */
   const asOption = (option: string): Advice => {
     const setting = settingNames.find((one) => optionName(one) === option);

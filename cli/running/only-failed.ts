@@ -7,14 +7,14 @@ import type { SweepHeader } from '../../framework/definitions/files/sweep-file.t
 import { ExitCode, exitCodeOfVerdict } from '../../framework/definitions/judge/exit-code.ts';
 import { isAsExpected } from '../../framework/definitions/judge/result.ts';
 import { UsageError } from '../../framework/common/usage-error.ts';
-import { isPath } from '../../framework/loader/load/node-load-target.ts';
+import { isPath } from '../../framework/loader/load/node-load-fixture.ts';
 import {
   isSweepFile,
   StoredSweep,
   sweepName,
   sweepPath,
 } from '../../framework/report/store/node-sweep-file.ts';
-import type { SweepRound } from './hunt.ts';
+import type { SweepRound } from './other-tests.ts';
 import type { SweepPart } from './sweep-header.ts';
 
 /** The failures of a saved sweep, and the seeds of that whole sweep. */

@@ -18,8 +18,8 @@ import { tracedRun } from '../../framework/report/store/node-explained-failure.t
 import { printExplainedOutcome } from '../terminal/print-outcome.ts';
 import { print } from '../terminal/output.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';
-import { targetOfTest, type Hunted } from './hunt.ts';
-import { Runs, type OtherTarget } from '../runs.ts';
+import { fixtureOfTest, type PlannedSweep } from './other-tests.ts';
+import { Runs, type OtherFixture } from '../runs.ts';
 import type { JobReport } from '../../framework/harness/job/job.ts';
 
 /** Once the traces in memory have this many events, further reports repeat their runs instead. */
@@ -35,7 +35,7 @@ export interface SavedFailures extends Pick<EndedSweep, 'summary' | 'folders'> {
  * determinism: if a failure does not repeat, the sweep is marked as nondeterministic.
  */
 export async function recordFailures(
-  hunted: Hunted,
+  planned: PlannedSweep,
   summary: SweepSummary,
 ): Promise<SavedFailures> {
   const traced = new Map<RunResult, JobReport>();
@@ -44,7 +44,7 @@ export async function recordFailures(
     const { smallest, tests } = group;
     const { seed, digest } = smallest;
     if (digest === '') continue;
-    const runs = await openGroup(hunted, group);
+    const runs = await openGroup(planned, group);
     if (runs?.info.once === true) continue;
     const again = await runs?.run({ from: { seed }, isTraced: true, tracesConsole: true });
     if (again === undefined) break;
@@ -74,23 +74,23 @@ interface GroupReport {
 
 /** Prints the report of a group's smallest run, which {@link recordFailures} has saved. */
 export async function explainGroup(
-  hunted: Hunted,
+  planned: PlannedSweep,
   group: FailureGroup,
   { folder, notes, traced }: GroupReport,
 ): Promise<void> {
   if (folder !== undefined) pointTo(folder);
-  const runs = await openGroup(hunted, group);
+  const runs = await openGroup(planned, group);
   await explain(runs, group, notes, () => folder, traced);
 }
 
 /** Saves and explains a failure in a new worker. The user is waiting, so the run is not shrunk. */
 export async function explainAfterCtrlC(
-  hunted: Hunted,
+  planned: PlannedSweep,
   group: FailureGroup,
   notes: readonly string[],
 ): Promise<void> {
-  const { scenario, options } = targetOfGroup(hunted, group);
-  const folder = folderOfGroup(hunted.runs.info.name, group);
+  const { scenario, options } = fixtureOfGroup(planned, group);
+  const folder = folderOfGroup(planned.runs.info.name, group);
   const { signal } = new AbortController();
   // The user may have edited the code by now, so that it does not load.
   const runs = await Runs.next(undefined, scenario, { ...options, shrink: false }, signal).catch(
@@ -128,13 +128,16 @@ function described(result: RunResult, runs: Runs | undefined): RunResult {
   return { ...result, bugDescription: runs?.info.bug };
 }
 
-function targetOfGroup({ runs, hunt }: Hunted, { tests }: FailureGroup): OtherTarget {
-  return hunt && tests ? targetOfTest(hunt, tests[0]!, runs.options) : runs;
+function fixtureOfGroup({ runs, otherTests }: PlannedSweep, { tests }: FailureGroup): OtherFixture {
+  return otherTests && tests ? fixtureOfTest(otherTests, tests[0]!, runs.options) : runs;
 }
 
-/** Opens the target in which a group's smallest run has failed. Undefined if interrupted. */
-async function openGroup({ runs, hunt }: Hunted, group: FailureGroup): Promise<Runs | undefined> {
-  if (hunt === undefined) return runs;
-  const { scenario, options } = targetOfGroup({ runs, hunt }, group);
+/** Opens the fixture in which a group's smallest run has failed. Undefined if interrupted. */
+async function openGroup(
+  { runs, otherTests }: PlannedSweep,
+  group: FailureGroup,
+): Promise<Runs | undefined> {
+  if (otherTests === undefined) return runs;
+  const { scenario, options } = fixtureOfGroup({ runs, otherTests }, group);
   return await Runs.next(runs, scenario, options, runs.interrupted).catch(unlessClosed(undefined));
 }

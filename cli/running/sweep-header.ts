@@ -8,9 +8,9 @@ import {
 import { SWEEP_FORMAT, type SweepHeader } from '../../framework/definitions/files/sweep-file.ts';
 import { VERSION } from '../../framework/common/version.ts';
 import { optionWords } from '../../framework/report/repro.ts';
-import type { HuntPlan } from './hunt.ts';
+import type { OtherTestsPlan } from './other-tests.ts';
 import type { Runs } from '../runs.ts';
-import { targetSpec } from '../options/target-spec.ts';
+import { fixtureSpec } from '../options/fixture-spec.ts';
 
 /** The seeds of one shard, and the seeds of the whole sweep. */
 export interface SweepPart {
@@ -18,7 +18,7 @@ export interface SweepPart {
   readonly whole: SeedRange;
   readonly shard?: SeedShare | undefined;
   /** The tests that run between the seeds. Default: none. */
-  readonly hunt?: HuntPlan | undefined;
+  readonly otherTests?: OtherTestsPlan | undefined;
 }
 
 /** Returns true if a setting is a number that JSON would spell differently. */
@@ -28,9 +28,12 @@ function setsUnusualNumber(pair: string): boolean {
 }
 
 /** Builds the header of a sweep file, which decides whether sweeps can be resumed or merged. */
-export function sweepHeader(runs: Runs, { range, whole, shard, hunt }: SweepPart): SweepHeader {
+export function sweepHeader(
+  runs: Runs,
+  { range, whole, shard, otherTests }: SweepPart,
+): SweepHeader {
   const { info, scenario, options } = runs;
-  const { overrides, isStrict = false, hasAutoFaults } = targetSpec(scenario, options);
+  const { overrides, isStrict = false, hasAutoFaults } = fixtureSpec(scenario, options);
   const { experiment } = overrides;
   const meant = JSON.stringify([
     // Neither the spelling of a setting nor the name of a file changes the runs.
@@ -63,11 +66,11 @@ export function sweepHeader(runs: Runs, { range, whole, shard, hunt }: SweepPart
     shard: shard && `${shard.index}/${shard.count}`,
     probes: info.probes.map(({ name, within }) => ({ name, within })),
     atLeast: runs.hasOwnSettings ? info.atLeast : {},
-    otherTests: hunt && {
-      planned: [...hunt.tests, ...(hunt.ungraded ?? [])].map(({ name }) => name),
-      skipped: hunt.skipped,
-      code: hunt.code,
-      parts: hunt.parts,
+    otherTests: otherTests && {
+      planned: [...otherTests.tests, ...(otherTests.ungraded ?? [])].map(({ name }) => name),
+      skipped: otherTests.skipped,
+      code: otherTests.code,
+      parts: otherTests.parts,
     },
   };
 }

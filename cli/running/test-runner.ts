@@ -9,13 +9,13 @@ import {
   type TestSpec,
 } from '../../tools/grade/run-test.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
-import type { TargetOptions } from '../options/target-options.ts';
+import type { FixtureOptions } from '../options/fixture-options.ts';
 import { Runs } from '../runs.ts';
 import { sweep, wholeRange } from './sweep-runs.ts';
 
 /** A test whose runs can also be saved. */
 interface SavedTestSpec extends TestSpec {
-  readonly options: TargetOptions;
+  readonly options: FixtureOptions;
   /** True to save the runs and their failures as `sweep` does. All seeds then run. */
   readonly isSaved?: boolean;
 }
@@ -44,7 +44,7 @@ export class TestRunner implements TestHost {
    * @throws WorkerError if the scenario or the code cannot be loaded
    * @throws WorkersClosed if interrupted
    */
-  async open(scenario: string, options: TargetOptions, workers?: number): Promise<Runs> {
+  async open(scenario: string, options: FixtureOptions, workers?: number): Promise<Runs> {
     const previous = this.runs;
     // Workers close themselves if they cannot open a scenario. The next test then needs new ones.
     this.runs = undefined;

@@ -4,10 +4,10 @@
  */
 import { limitGoOutput } from '../../framework/go/wasm/flood-watch.ts';
 import { isGoCode } from '../../framework/go/wasm/node-loader.ts';
-import { bugsOf, type Pack } from '../../framework/pack/pack.ts';
+import { type Pack } from '../../framework/pack/pack.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import type { LoadedCode } from '../../framework/loader/live/execute-spec.ts';
-import { playedTarget } from '../../framework/loader/live/played-target.ts';
+import { playedFixture } from '../../framework/loader/live/played-fixture.ts';
 import { findStubs } from '../../framework/loader/user-code/node-stubs.ts';
 import {
   partialPlaygroundSpec,
@@ -15,8 +15,8 @@ import {
 } from '../../framework/loader/live/playground-spec.ts';
 import { RunSpecError, type RunSpec } from '../../framework/pack/run-spec.ts';
 import { codeFromHere } from '../../framework/loader/load/node-code-paths.ts';
-import { Target } from '../../framework/loader/load/node-target.ts';
-import type { JobWatch } from '../../framework/loader/load/target.ts';
+import { Fixture } from '../../framework/loader/load/node-fixture.ts';
+import type { JobWatch } from '../../framework/loader/load/fixture.ts';
 import { userFile } from '../../framework/loader/user-code/node-user-code.ts';
 import { loadUserPack } from '../../framework/loader/user-code/node-user-packs.ts';
 import type { WatchdogWriter } from '../../framework/loader/workers/node-watchdog.ts';
@@ -67,7 +67,7 @@ export async function handleCall(input: unknown, watchdog: WatchdogWriter): Prom
 class CodePlayer {
   private readonly code: PlayedCode;
   private readonly watchdog: WatchdogWriter;
-  private readonly targets = new Map<string, Target>();
+  private readonly fixtures = new Map<string, Fixture>();
   private ownPacks: readonly Pack[] = [];
   /** The names that the implementation exports. Undefined if there is no implementation. */
   private exported: readonly string[] | undefined = undefined;
@@ -86,9 +86,9 @@ class CodePlayer {
       const own = await Promise.all(names.map((name) => loadUserPack(name, userModules)));
       loaded.ownPacks = own.map(({ pack }) => pack);
     } else {
-      const { scenario } = await loaded.target(scenarioFile, undefined);
+      const { scenario } = await loaded.fixture(scenarioFile, undefined);
       const { name, description: summary } = scenario;
-      loaded.ownPacks = [{ name, title: name, summary, scenarios: [scenario], specimens: [] }];
+      loaded.ownPacks = [{ name, title: name, summary, scenarios: [scenario], bugs: [] }];
     }
     const layers = [
       ...solutionExports(packs),
@@ -110,7 +110,7 @@ class CodePlayer {
     const isScenario = first.scenarios.some(({ name }) => name === wanted);
     const start = isScenario ? { scenario: wanted!, seed: '1' } : this.freePlay(first);
     // Open the first scenario now, so that the command reports code that does not fit it.
-    const { scenario } = await this.target(start.scenario, start.bug);
+    const { scenario } = await this.fixture(start.scenario, start.bug);
     return {
       systems: offered.map(systemEntry),
       start: withSettings(start, scenario, this.code.set),
@@ -126,9 +126,9 @@ class CodePlayer {
     const registry = new Registry([pack]);
     let notes: readonly string[] = [];
     const reply = await handleRequest(registry, request, async (spec) => {
-      const target = await this.target(registry.scenario(spec.scenario).name, bugOf(pack, spec));
-      notes = target.info.remarks ?? [];
-      return this.loadedCode(target, spec);
+      const fixture = await this.fixture(registry.scenario(spec.scenario).name, bugOf(pack, spec));
+      notes = fixture.info.remarks ?? [];
+      return this.loadedCode(fixture, spec);
     });
     if (reply.kind === 'system')
       return { ...reply, playground: this.freePlay(pack), unwritten: this.unwritten };
@@ -139,21 +139,21 @@ class CodePlayer {
     return partialPlaygroundSpec(pack, this.unwritten) ?? playgroundSpec(pack);
   }
 
-  private async target(name: string, bug: string | undefined): Promise<Target> {
+  private async fixture(name: string, bug: string | undefined): Promise<Fixture> {
     const { scenarioFile: scenario = name, ...code } = this.code;
     const key = JSON.stringify([scenario, bug]);
-    if (!this.targets.has(key)) {
+    if (!this.fixtures.has(key)) {
       this.watchdog.loading();
       const spec = { ...code, scenario, bug, overrides: {} };
-      this.targets.set(
+      this.fixtures.set(
         key,
-        await withBundler(() => Target.open(builtIn, spec, userModules, loaders)),
+        await withBundler(() => Fixture.open(builtIn, spec, userModules, loaders)),
       );
     }
-    return this.targets.get(key)!;
+    return this.fixtures.get(key)!;
   }
 
-  private loadedCode(target: Target, { bug }: RunSpec): LoadedCode {
+  private loadedCode(fixture: Fixture, { bug }: RunSpec): LoadedCode {
     const { monitor, judging } = this.watchdog;
     const { impl } = this.code;
     // A correct Go solution can be slow, and its runs already have a lower limit of events.
@@ -165,7 +165,7 @@ class CodePlayer {
     });
     const { scenarioFile, packs: ownPacks, invariants, reference, hidesSource } = this.code;
     const isScenarioFile = scenarioFile !== undefined;
-    return playedTarget(target, watch, {
+    return playedFixture(fixture, watch, {
       isScenarioFile,
       hidesSource,
       code: codeFromHere({
@@ -182,6 +182,6 @@ class CodePlayer {
 
 /** @throws RunSpecError if the spec enables a bug that the pack does not offer */
 function bugOf(pack: Pack, { bug }: RunSpec): string | undefined {
-  if (bug === undefined || bugsOf(pack).some(({ id }) => id === bug.toUpperCase())) return bug;
+  if (bug === undefined || pack.bugs.some(({ id }) => id === bug.toUpperCase())) return bug;
   throw new RunSpecError(`Bug ${bug} cannot be enabled in your code.`);
 }

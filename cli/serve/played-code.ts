@@ -4,7 +4,7 @@ import { nearest } from '../../framework/pack/registry.ts';
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { labsOf } from '../../tools/grade/grading.ts';
 import { isPlayable, packForExports } from '../../framework/loader/live/playground-spec.ts';
-import type { TargetSpec } from '../../framework/harness/job/job.ts';
+import type { FixtureSpec } from '../../framework/harness/job/job.ts';
 import { packs, scenarioPrefixes } from '../../scenarios/loaded-packs.ts';
 import { UsageError } from '../../framework/common/usage-error.ts';
 import { parseSettings } from '../../framework/definitions/define/params.ts';
@@ -12,7 +12,7 @@ import type { RunSpec } from '../../framework/pack/run-spec.ts';
 
 /** The user's files that a page runs. */
 export interface PlayedCode extends Pick<
-  TargetSpec,
+  FixtureSpec,
   'impl' | 'reference' | 'packs' | 'invariants' | 'scenarioName' | 'isStrict'
 > {
   readonly scenarioFile?: string | undefined;

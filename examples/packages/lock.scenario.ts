@@ -13,7 +13,7 @@ export default defineScenario({
       const program = nodeProgram('./lock/worker.js', {
         restartMs: 100,
         onOutput(line) {
-          const { life } = t.world.machine(id);
+          const { currentIncarnation: life } = t.world.machine(id);
           if (line === 'leaves') isHeld = () => false;
           if (line !== 'enters') return;
           t.expect('mutual exclusion', !isHeld(), 'two processes hold the lock');

@@ -13,7 +13,7 @@ export function terminationOf(owner: SimulatedProcess): (() => void) | undefined
 }
 
 export function exposeToFaults(owner: SimulatedProcess): void {
-  const { life, loop } = owner;
+  const { incarnation: life, loop } = owner;
   const inEvent = (work: () => void): void => life.wake(() => loop.run(work));
   operatingSystems.set(life, {
     terminate(stop) {

@@ -31,7 +31,7 @@ const own: Pack = {
   title: 'Of a test',
   file: 'own/pack.ts',
   scenarios: [scenario],
-  specimens: [bug],
+  bugs: [bug],
   views: [view],
 };
 
@@ -62,13 +62,13 @@ test.each([
     { scenarios: [{ ...scenario, invariants: [{ name: 'a', check() {} }, () => {}] }] },
     'scenario own/one: invariants[1] must be an object with name and check',
   ],
-  [{ specimens: [without(bug, 'lesson')] }, 'bug OWN1: "lesson" is missing'],
+  [{ bugs: [without(bug, 'lesson')] }, 'bug OWN1: "lesson" is missing'],
   [
-    { specimens: [{ ...bug, scenarios: ['own/two'] }] },
+    { bugs: [{ ...bug, scenarios: ['own/two'] }] },
     'bug OWN1: "scenarios": unknown scenario "own/two"; choose one of own/one',
   ],
   [
-    { specimens: [{ ...bug, layers: { makeServer: 1 } }] },
+    { bugs: [{ ...bug, layers: { makeServer: 1 } }] },
     'bug OWN1: "layers": own/one has no "makeServer"; valid names: none',
   ],
   [{ figures: [without(figure, 'source')] }, 'figure 1: "source" is missing'],
@@ -95,7 +95,7 @@ test.each([
   [{ views: [without(view, 'columns')] }, 'view Keys: "columns" is missing'],
   [{ views: [{ kind: 'pie', title: 'Pie' }] }, 'view Pie: unknown kind "pie"'],
   [{ scenarios: [scenario, scenario] }, 'two scenarios are called "own/one"'],
-  [{ specimens: [bug, bug] }, 'two bugs are called "OWN1"'],
+  [{ bugs: [bug, bug] }, 'two bugs are called "OWN1"'],
   [{ views: [view, view] }, 'two views of own are called "keys"'],
 ])('an entry is rejected with its file and field: %j', (change, message) => {
   expect(() => new Registry([packWith(change)])).toThrow(`own/pack.ts: ${message}`);

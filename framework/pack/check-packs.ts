@@ -5,11 +5,11 @@ import {
   unknownNameProblem,
   type Needed,
 } from '../definitions/define/needed.ts';
-import { bugsOf, type Pack } from './pack.ts';
+import { type Pack } from './pack.ts';
 import type { Scenario } from '../definitions/define/scenario.ts';
 import type { KnownBug } from '../definitions/define/known-bug.ts';
 
-const PACK: Needed = { name: 'string', title: 'string', scenarios: 'object', specimens: 'object' };
+const PACK: Needed = { name: 'string', title: 'string', scenarios: 'object', bugs: 'object' };
 const SCENARIO: Needed = {
   name: 'string',
   description: 'string',
@@ -77,7 +77,7 @@ export function checkPacks(packs: readonly Pack[]): void {
       names.add(file, 'scenarios', scenario.name);
       if (scenario.test !== undefined) names.add(file, 'scenarios', scenario.test);
     }
-    for (const [n, bug] of bugsOf(pack).entries()) {
+    for (const [n, bug] of pack.bugs.entries()) {
       requireFields(file, `bug ${bug.id ?? n + 1}`, bug, BUG);
       names.add(file, 'bugs', bug.id);
       checkBug(file, bug, pack);
@@ -109,7 +109,7 @@ export function checkPacks(packs: readonly Pack[]): void {
 /** Checks that a figure refers to an existing scenario and parameters, and has reference values. */
 function checkFigure(file: string, figure: Figure, pack: Pack): void {
   const { name, scenario, vary, curves, kind, calibratedOn, brokenBy } = figure;
-  const ids = bugsOf(pack).map(({ id }) => id);
+  const ids = pack.bugs.map(({ id }) => id);
   const unknownBug = unknownNameProblem(
     brokenBy === undefined ? [] : [brokenBy],
     ids,

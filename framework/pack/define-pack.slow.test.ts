@@ -20,9 +20,9 @@ const bug = {
 
 test('a bug needs to list only the rules that it replaces', () => {
   const wrong = { asks: () => 'none' };
-  const { specimens } = definePack({ ...own, bugs: [{ ...bug, layers: { rules: wrong } }] });
+  const { bugs } = definePack({ ...own, bugs: [{ ...bug, layers: { rules: wrong } }] });
 
-  expect(specimens[0]!.layers).toEqual({ rules: { answers: rules.answers, asks: wrong.asks } });
+  expect(bugs[0]!.layers).toEqual({ rules: { answers: rules.answers, asks: wrong.asks } });
 });
 
 test.each([

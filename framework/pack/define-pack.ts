@@ -29,7 +29,7 @@ export interface Bug<L extends Layers = Layers>
 }
 
 /** The argument of {@link definePack}: a {@link Pack} in which most fields are optional. */
-export interface PackDefinition extends Omit<Pack, 'title' | 'specimens'> {
+export interface PackDefinition extends Omit<Pack, 'title' | 'bugs'> {
   /** Human-readable title. Default: the pack's name. */
   readonly title?: string;
   /** Known bugs that `--bug` can enable. Default: none. */
@@ -86,7 +86,7 @@ export function definePack({
   });
   const pack: Pack = {
     title: definition.name,
-    specimens: known,
+    bugs: known,
     ...definition,
     scenarios,
     ...unlisted,

@@ -11,6 +11,7 @@ import type { TestRow, UngradedTests } from './test-table.ts';
 import type { LabComponent } from '../definitions/define/lab-component.ts';
 import type { Diagnosis } from '../definitions/define/diagnosis.ts';
 import type { TimelineFocus } from '../definitions/define/timeline-focus.ts';
+import type { GradedScenario } from './graded-scenario.ts';
 
 /** The course's published measurements of an official test, run in Go and in real time. */
 export interface CourseFigure {
@@ -121,13 +122,13 @@ export interface Pack extends TimelineFocus {
   readonly components?: readonly LabComponent[];
   /** Faultlab's exports that provide this pack's consensus; see {@link isConsensusLab}. */
   readonly consensusExports?: readonly string[];
-  readonly scenarios: readonly Scenario[];
+  readonly scenarios: readonly GradedScenario[];
   /** Scenarios that run by name, but that lists, patterns and grades leave out. Default: none. */
   readonly unlisted?: readonly Scenario[];
   /** The scenario that runs if a user names only the lab or system. Default: `NAME/chaos`. */
   readonly mainScenario?: string | undefined;
-  /** The known bugs. Write them as `bugs` in `definePack`, and read them with {@link bugsOf}. */
-  readonly specimens: readonly KnownBug[];
+  /** The known bugs, which `--bug` can enable. */
+  readonly bugs: readonly KnownBug[];
   /** How the viewer presents the nodes. Default: a list of the fields that they show. */
   readonly views?: readonly View[];
   /** Figures from the system's paper that `faultlab figure` can reproduce. */
@@ -179,11 +180,6 @@ export function courseCatchOf(
   { id }: Pick<KnownBug, 'id'>,
 ): CourseCatch | undefined {
   return packs.find(({ courseCatches = {} }) => id in courseCatches)?.courseCatches?.[id];
-}
-
-/** Returns the known bugs of a pack. */
-export function bugsOf(pack: Pick<Pack, 'specimens'>): readonly KnownBug[] {
-  return pack.specimens;
 }
 
 /** Returns true if a hint's restrictions to scenarios and runs allow this run. */

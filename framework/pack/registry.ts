@@ -1,7 +1,7 @@
 import { distance } from 'fastest-levenshtein';
 import { checkPacks } from './check-packs.ts';
 import { withoutAlias } from '../definitions/define/lab-alias.ts';
-import { bugsOf, mainScenarioOf, mainScenariosOf, type Pack } from './pack.ts';
+import { mainScenarioOf, mainScenariosOf, type Pack } from './pack.ts';
 import type { Scenario } from '../definitions/define/scenario.ts';
 import type { KnownBug } from '../definitions/define/known-bug.ts';
 import type { View } from './view.ts';
@@ -37,7 +37,7 @@ export class Registry {
     checkPacks(packs);
     this.packs = packs;
     this.scenarios = packs.flatMap((pack) => pack.scenarios);
-    this.bugs = packs.flatMap(bugsOf);
+    this.bugs = packs.flatMap((pack) => pack.bugs);
     for (const scenario of packs.flatMap(runnableScenarios)) {
       this.byName.set(scenario.name, scenario);
       if (scenario.test !== undefined) this.byName.set(scenario.test, scenario);
@@ -87,7 +87,7 @@ export class Registry {
 
   /** Returns the pack that contains a known bug of this registry. */
   packOf(bug: KnownBug): Pack {
-    return this.packs.find((pack) => bugsOf(pack).includes(bug))!;
+    return this.packs.find((pack) => pack.bugs.includes(bug))!;
   }
 
   /**
@@ -99,7 +99,7 @@ export class Registry {
     const found = this.bugs.find((bug) => bug.id === id.toUpperCase());
     if (found !== undefined) return found;
     const pack = scenario === undefined ? undefined : this.packOfScenario(scenario);
-    throw unknownBug(id, this.bugs, pack === undefined ? [] : bugsOf(pack));
+    throw unknownBug(id, this.bugs, pack === undefined ? [] : pack.bugs);
   }
 }
 

@@ -89,7 +89,7 @@ export function rack(
   const held = new HeldOutputs(coordinator, env.id);
   const sizeOf = (output: MapOutput): string | undefined => {
     const { worker } = output;
-    if (world.machine(worker).life === undefined) return undefined;
+    if (world.machine(worker).currentIncarnation === undefined) return undefined;
     return world.disk(worker).files.get(outputKey(output))?.content as string | undefined;
   };
   let known: { readonly asOf: number; readonly crashes: number; readonly sum: number } | undefined;

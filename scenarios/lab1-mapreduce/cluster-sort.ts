@@ -135,7 +135,7 @@ export const clusterSort: Scenario = defineScenario({
     'killed workers',
   params,
   layers: { makeCoordinator, makeWorker: workerOf({ ...workerPorts, ...bulkPorts }) },
-  onlyOurs:
+  referenceOnlyReason:
     'this scenario simulates data sizes instead of key/value pairs, using RPCs that only the ' +
     'reference workers implement. Use another lab 1 scenario.',
   maxSimMs: LIMIT_MS + SECOND,

@@ -90,7 +90,8 @@ const choices = z.object({
 export const knownOutput: Scenario = defineScenario({
   name: 'mapreduce/known-output',
   description: 'each application, and a job with bad records, gives a known output despite faults',
-  onlyOurs: "it tests the lab's own applications, and the optional skipping of bad records",
+  referenceOnlyReason:
+    "it tests the lab's own applications, and the optional skipping of bad records",
   params: z.object(phaseFields),
   defaults: { chaosMs: 500 },
   layers: mapReduceLayers,

@@ -67,7 +67,7 @@ describe.each([
   { whose: 'the independent implementation', impl: packageFile('examples/mapreduce-async.ts') },
 ])('$whose', ({ impl }) => {
   const able = names.filter((name) => {
-    return impl === undefined || registry.scenario(name).onlyOurs === undefined;
+    return impl === undefined || registry.scenario(name).referenceOnlyReason === undefined;
   });
 
   test.each(able)('passes %s with enough activity', async (name) => {

@@ -75,7 +75,8 @@ export class TaskObserver {
     const ended = earlier.find(
       ({ env, returnedMs, isSpent }) =>
         isSpent !== true &&
-        (returnedMs !== undefined || t.world.machine(env.id).life?.incarnation !== env.incarnation),
+        (returnedMs !== undefined ||
+          t.world.machine(env.id).currentIncarnation?.incarnation !== env.incarnation),
     );
     const dueMs = assignedMs + (1 - TOLERANCE) * expiryMs;
     if (ended !== undefined) {

@@ -55,7 +55,8 @@ export function observerHost(
 ): ObserverHost | undefined {
   if (hasCourseRules(t.params)) return undefined;
   if (hasOwnFiles) t.skipCheck("Raft's use of the persister", 'this run allows it to write files');
-  const hasRestarted = (id: string): boolean => (t.world.machine(id).life?.incarnation ?? 0) > 1;
+  const hasRestarted = (id: string): boolean =>
+    (t.world.machine(id).currentIncarnation?.incarnation ?? 0) > 1;
   const mustPersist = (): boolean => isDurable && !hasOwnFiles && ids.some(hasRestarted);
   return { t, hasOwnFiles, mustPersist, savable: new Map() };
 }

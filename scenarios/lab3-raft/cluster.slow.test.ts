@@ -38,7 +38,7 @@ describe('whether servers are synchronous', () => {
   test.each(whose)('is determined by $who', async ({ layers, isSynchronous }) => {
     const seen: unknown[] = [];
     const scenario = lookingAt((t, { ids }) => {
-      for (const id of ids) seen.push(t.world.machine(id).life?.synchronous);
+      for (const id of ids) seen.push(t.world.machine(id).currentIncarnation?.synchronous);
     });
     const { result } = await runScenario(scenario, 1, { layers });
 

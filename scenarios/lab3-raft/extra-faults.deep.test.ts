@@ -4,7 +4,7 @@ import { Registry } from '../../framework/pack/registry.ts';
 import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
 import { userModules } from '../node-catalogue.ts';
 import { median } from '../../framework/harness/sweep/summary.ts';
-import { Target } from '../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../framework/loader/load/node-fixture.ts';
 import { ALSO } from './extra-faults.ts';
 
 const registry = new Registry(packs);
@@ -36,10 +36,10 @@ function kindsOf(results: readonly RunResult[]): string {
 describe.each(official.map(({ name, test: own }) => ({ name, own: own! })))('$name', (row) => {
   test.each(troubles)('is safe with %s', { timeout: 600_000 }, async (also) => {
     const spec = { scenario: row.name, overrides: { params: { also } } };
-    const target = await Target.open(registry, spec, userModules);
+    const fixture = await Fixture.open(registry, spec, userModules);
     const results: RunResult[] = [];
     for (let seed = 1; seed <= SEEDS; seed++) {
-      results.push((await target.run({ from: { seed: String(seed) }, isTraced: false })).result);
+      results.push((await fixture.run({ from: { seed: String(seed) }, isTraced: false })).result);
     }
     const failed = results.filter((result) => !isAsExpected(result));
     table.set(row.own, [...(table.get(row.own) ?? []), String(SEEDS - failed.length)]);

@@ -91,7 +91,8 @@ export const leaderless: Scenario = defineScenario({
     limitMs: settableMs(1, 600_000, 'maximum time to wait for a new leader'),
   }),
   layers: { makeRaft },
-  onlyOurs: 'the scenario replaces the timers and the storage of the reference implementation',
+  referenceOnlyReason:
+    'the scenario replaces the timers and the storage of the reference implementation',
   maxSimMs: 3_600_000,
   plan: () => ({ profile: 'steady', network: { latencyUs: ONE_WAY_US } }),
   setup(t) {

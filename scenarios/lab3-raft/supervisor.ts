@@ -54,7 +54,7 @@ export class Supervisor {
       for (const [id, untilMs] of waiting) {
         if (t.now() < untilMs) continue;
         waiting.delete(id);
-        t.world.letUp(id);
+        t.world.releaseHold(id);
       }
     }
   }
@@ -63,7 +63,7 @@ export class Supervisor {
     const { t } = this;
     // Keep the server down explicitly. Otherwise the simulator would restart it as soon as an
     // unrelated fault ends.
-    t.world.holdDown(id);
+    t.world.crashAndHold(id);
     if (error instanceof DamagedState) {
       this.refused.add(id);
       t.count('refused to start');

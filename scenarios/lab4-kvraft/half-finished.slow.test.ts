@@ -11,7 +11,7 @@ import { packageFile } from '../../framework/common/node-package-file.ts';
 import { unwrittenPart } from '../../tools/grade/outcome.ts';
 import { gradedTests } from '../../tools/grade/grading.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
-import { Target } from '../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../framework/loader/load/node-fixture.ts';
 import { courseLayers } from '../lab-components.ts';
 import { labPacks } from '../labs.ts';
 import { userModules } from '../node-user-modules.ts';
@@ -25,12 +25,12 @@ afterAll(() => rmSync(impl, { recursive: true }));
 async function run(scenario: string, set: readonly string[] = []): Promise<RunResult> {
   const pairs = set.map((pair) => pair.split('='));
   const params = Object.fromEntries(pairs.map(([name, value]) => [name!, Number(value)]));
-  const target = await Target.open(
+  const fixture = await Fixture.open(
     registry,
     { scenario, impl, overrides: { params } },
     userModules,
   );
-  return (await target.run({ from: { seed: '1' }, isTraced: false })).result;
+  return (await fixture.run({ from: { seed: '1' }, isTraced: false })).result;
 }
 
 const extraTests = gradedTests(labPacks, ['3C', '4A'], courseLayers).filter(

@@ -57,7 +57,7 @@ export class LogFiller {
     const { world } = this.t;
     const nowMs = world.now();
     const deposed = [...this.held].filter(({ server, term }) => {
-      const isUp = world.machine(server).life !== undefined;
+      const isUp = world.machine(server).currentIncarnation !== undefined;
       return isUp && (term === undefined || this.group.ledTerm(server) !== term);
     });
     for (const request of deposed) request.dueMs ??= nowMs + PAUSE_MS;
@@ -66,6 +66,6 @@ export class LogFiller {
       request.dueMs = nowMs + PAUSE_MS;
       if (++request.entries === MAX_ENTRIES) this.held.delete(request);
     }
-    world.machine(TESTER).life?.wake(() => this.group.addEntry());
+    world.machine(TESTER).currentIncarnation?.wake(() => this.group.addEntry());
   }
 }

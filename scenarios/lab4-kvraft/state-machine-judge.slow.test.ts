@@ -11,13 +11,17 @@ import {
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/pack/registry.ts';
-import { Target } from '../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../framework/loader/load/node-fixture.ts';
 
 test('the key table is cleared by a restart, but not by reading a snapshot', async () => {
   const overrides = { params: { chaosMs: 500, operations: 40 }, faults: [] };
   const choices = { scenario: 'kvraft/chaos-5', overrides };
-  const target = await Target.open(new Registry(packs), choices, {});
-  const { picture } = await target.run({ from: { seed: '1' }, isTraced: true, isPictured: true });
+  const fixture = await Fixture.open(new Registry(packs), choices, {});
+  const { picture } = await fixture.run({
+    from: { seed: '1' },
+    isTraced: true,
+    recordsViews: true,
+  });
   const keys = (picture?.revealed ?? []).filter(({ view }) => view === 'keys');
   const sizes = keys.map(({ change }) => (change as readonly unknown[]).length);
   expect(sizes.filter((size) => size === 0)).toHaveLength(5);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { neededParams } from '../../framework/loader/load/internal/node-needed-params.ts';
-import type { LoadedTarget } from '../../framework/loader/user-code/bind-target.ts';
+import type { LoadedFixture } from '../../framework/loader/user-code/bind-fixture.ts';
 import { labComponents } from '../lab-components.ts';
 import { shardChaos } from './chaos.ts';
 
@@ -12,7 +12,7 @@ test('a lab that needs its own store also runs without its unwritten snapshots',
       needs: { param: 'store', value: 'single', why: 'it is written in Go' },
       stubs: [{ part: '3D', file: 'raft.go', line: 1 }],
     },
-  } as unknown as LoadedTarget;
+  } as unknown as LoadedFixture;
 
   expect(neededParams({ scenario: 'shardkv', overrides: {} }, loaded)).toMatchObject([
     { param: 'store', value: 'single' },

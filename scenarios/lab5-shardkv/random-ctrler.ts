@@ -80,7 +80,7 @@ export class Changes {
   }
 
   /** Returns true if a controller's node has restarted, but has not taken its first step yet. */
-  isStarting({ id, life }: Machine): boolean {
+  isStarting({ id, currentIncarnation: life }: Machine): boolean {
     return life !== undefined && life.incarnation !== this.started.get(id);
   }
 

@@ -14,7 +14,7 @@ import {
 } from '../../framework/definitions/files/regression-file.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import { userModules } from '../node-catalogue.ts';
-import { Target } from '../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../framework/loader/load/node-fixture.ts';
 import type { Plan } from '../../framework/definitions/define/plan.ts';
 import { isReadable } from '../testing/readable-plan.ts';
 
@@ -34,8 +34,8 @@ const earlier = regressionsIn(join(import.meta.dirname, 'earlier-releases'));
 
 async function run(plan: Plan, bug?: string, isTraced = false): Promise<JobReport> {
   const spec = { scenario: plan.scenario, bug, overrides: {} };
-  const target = await Target.open(registry, spec, userModules);
-  return await target.run({ from: { plan }, isTraced });
+  const fixture = await Fixture.open(registry, spec, userModules);
+  return await fixture.run({ from: { plan }, isTraced });
 }
 
 describe('the stored regressions', () => {

@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import type { JsonObject } from '../../framework/definitions/define/plan.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
-import { Target } from '../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../framework/loader/load/node-fixture.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import { sum } from '../../framework/common/sum.ts';
 import { summarise } from '../../framework/harness/sweep/tally.ts';
@@ -47,9 +47,9 @@ async function run(name: string, { seeds, impl, params = {} }: Runs): Promise<Ru
     return done;
   }
   const spec = { scenario: name, impl, overrides: { params } };
-  const target = await Target.open(registry, spec, userModules);
-  for (const seed of target.info.once ? all.slice(0, 1) : all) {
-    done.push((await target.run({ from: { seed }, isTraced: false })).result);
+  const fixture = await Fixture.open(registry, spec, userModules);
+  for (const seed of fixture.info.once ? all.slice(0, 1) : all) {
+    done.push((await fixture.run({ from: { seed }, isTraced: false })).result);
   }
   return done;
 }

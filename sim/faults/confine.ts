@@ -19,7 +19,7 @@ export function confined(
   const node = all.filter((id) => faulty.has(id));
   if (node.length === 0 || action.kind === 'reset') return undefined;
   if (action.kind === 'crash-point') {
-    const down = node.filter((id) => site.machine(id).life === undefined);
+    const down = node.filter((id) => site.machine(id).currentIncarnation === undefined);
     const { id, atMs } = action;
     return down.length === 0 ? undefined : { id, kind: 'crash', atMs, node: down };
   }

@@ -69,7 +69,7 @@ export const crashPoint: FaultKind<CrashPoint> = {
         ? place.point === point && ++passed === nth
         : place.call === call && place.when === when;
     const restart = (): void => {
-      if (down !== undefined) site.letUp(down);
+      if (down !== undefined) site.releaseHold(down);
       down = undefined;
     };
     let hasFired = false;
@@ -82,7 +82,7 @@ export const crashPoint: FaultKind<CrashPoint> = {
       const at = kernel.now + msToUs(downMs, 'downMs');
       kernel.schedule('action', undefined, at, restart, eventLabel(id));
       site.crashed(id, at, `crash node ${by}${point === undefined ? '' : ` at "${point}"`}`);
-      site.holdDown(by);
+      site.crashAndHold(by);
     };
     const traps = nodesOf(node).map((by) =>
       site.machine(by).setTrap({ life, reached: (place) => reached(place, by) }),

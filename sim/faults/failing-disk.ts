@@ -40,15 +40,17 @@ export function failDisks(
   const lift = overDisks(site, action, effectOf);
   const down = new Set<string>();
   let downUs = msToUs(restartMs ?? 0, 'restartMs');
-  const restart = (name: string): void => void (down.delete(name) && site.letUp(name));
-  const holdDown = (name: string): void => {
+  const restart = (name: string): void => void (down.delete(name) && site.releaseHold(name));
+  const crashAndHold = (name: string): void => {
     down.add(name);
     kernel.schedule('action', undefined, kernel.now + downUs, () => restart(name), eventLabel(id));
     // If the error has already ended the process, the disk must not see a second crash.
-    site.holdDown(name, site.machine(name).life === undefined);
+    site.crashAndHold(name, site.machine(name).currentIncarnation === undefined);
   };
   const owners = nodesOf(node).flatMap((name) => [site.machine(name), site.disk(name)]);
-  const fault: ErrorHandling = { afterDiskError: restartMs === undefined ? undefined : holdDown };
+  const fault: ErrorHandling = {
+    afterDiskError: restartMs === undefined ? undefined : crashAndHold,
+  };
   const releases = owners.map((owner) => handleErrors(owner, fault));
   return () => {
     lift();

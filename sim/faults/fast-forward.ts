@@ -10,7 +10,7 @@ import type { FaultSite, Lift } from './fault-kind.ts';
  */
 export function fastForward(site: FaultSite, id: string, machine: Machine, maxUs: number): Lift {
   const { kernel, network } = site;
-  const { life, clock } = machine;
+  const { currentIncarnation: life, clock } = machine;
   let skippedUs = 0;
   let isOver = false;
   const untap = network.tap(({ from, type }) => {

@@ -39,12 +39,12 @@ export interface FaultSite {
   isImmune(id: string): boolean;
   disk(id: string): DiskStore;
   /**
-   * Crashes the node, and keeps it down until {@link letUp}.
+   * Crashes the node, and keeps it down until {@link releaseHold}.
    * @param keepsPower true to end only the process, so that no unsynced write is lost yet
    */
-  holdDown(id: string, keepsPower?: boolean): void;
+  crashAndHold(id: string, keepsPower?: boolean): void;
   /** Restarts the node, unless another fault is keeping it down. */
-  letUp(id: string): void;
+  releaseHold(id: string): void;
   /** Reports that the action has affected something, such as a message or a disk operation. */
   matched(actionId: string): void;
   /**

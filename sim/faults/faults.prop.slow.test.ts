@@ -175,7 +175,7 @@ async function execute(cast: Cast): Promise<Outcome> {
     const labels = { zone: i % 2 === 0 ? 'a' : 'b' };
     const program = (env: Env): void => {
       const check = (): void => {
-        if (world.machine(id).life?.incarnation !== env.incarnation) undead++;
+        if (world.machine(id).currentIncarnation?.incarnation !== env.incarnation) undead++;
       };
       env.show({ incarnation: env.incarnation });
       if (isSending) env.receive({ odd: () => {}, even: () => {} });

@@ -97,8 +97,8 @@ export class Faults {
       targets: () => world.targets(),
       isImmune: (id) => world.isImmune(id),
       disk: (id) => world.disk(id),
-      holdDown: (id, keepsPower) => world.holdDown(id, keepsPower),
-      letUp: (id) => world.letUp(id),
+      crashAndHold: (id, keepsPower) => world.crashAndHold(id, keepsPower),
+      releaseHold: (id) => world.releaseHold(id),
       matched: (id) => void this.idle.delete(id),
       changesIf: (id, hasChanged) => {
         if (!this.changeTests.has(id)) this.changeTests.set(id, []);
@@ -249,7 +249,7 @@ export class Faults {
     const hasChanged = this.hasChanged(id);
     this.changeTests.set(id, [() => hasChanged]);
     this.times.get(id)!.untilUs = this.kernel.now;
-    this.kernel.tell({ kind: 'heal', label: id });
+    this.kernel.addTraceRecord({ kind: 'heal', label: id });
     lift();
   }
 
@@ -311,7 +311,7 @@ export class Faults {
     const kind = kindOf(action);
     const text = describeFault(action, this.world.network.profile.style);
     this.texts.set(action.id, text);
-    this.kernel.tell({ kind: 'fault', label: action.id, text, payload: action });
+    this.kernel.addTraceRecord({ kind: 'fault', label: action.id, text, payload: action });
     this.started.push(action);
     const hasNoTarget = targetsOf(action).some(({ target }) => nodesOf(target).length === 0);
     if (hasNoTarget || kind.isAwaited?.(action) === true) this.idle.add(action.id);

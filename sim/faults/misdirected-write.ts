@@ -64,7 +64,12 @@ class Misdirection implements DiskEffect {
     const other = others[scale(lot, others.length)];
     if (other === undefined) return op;
     const payload = { file: op.file, to: other };
-    this.kernel.tell({ kind: 'save', node: this.disk.name, label: 'misdirected', payload });
+    this.kernel.addTraceRecord({
+      kind: 'save',
+      node: this.disk.name,
+      label: 'misdirected',
+      payload,
+    });
     return op.with({ file: other });
   }
 }

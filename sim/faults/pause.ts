@@ -31,10 +31,10 @@ export const pause: FaultKind<Pause> = {
 
 /** Returns a test of whether a pause that starts now has held up any of a node's work. */
 function hasWorkWaiting(machine: Machine): () => boolean {
-  const { life, hardware, timesAvoided } = machine;
+  const { currentIncarnation: life, hardware, timesAvoided } = machine;
   // A crash discards the waiting events, and work on a CPU is not among them.
   return () =>
-    machine.life !== life ||
+    machine.currentIncarnation !== life ||
     hardware !== undefined ||
     (life?.parked.length ?? 0) > 0 ||
     machine.timesAvoided > timesAvoided;

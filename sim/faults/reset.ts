@@ -24,7 +24,7 @@ export const reset: FaultKind<Reset> = {
     `reset a connection of ${describeTarget(node)}${peer === undefined ? '' : ` to ${peer}`}`,
   start(site, { id, node, peer }) {
     for (const name of nodesOf(node)) {
-      const { life } = site.machine(name);
+      const { currentIncarnation: life } = site.machine(name);
       const all = (life && operatingSystems.get(life)?.connections()) ?? [];
       const candidates = all.filter((connection) => connection.peer === (peer ?? connection.peer));
       if (candidates.length === 0) continue;

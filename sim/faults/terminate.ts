@@ -40,13 +40,13 @@ export const terminate: FaultKind<Terminate> = {
 
 function terminateNode(site: FaultSite, id: string, graceMs: number): Lift {
   const { kernel } = site;
-  const { life } = site.machine(id);
+  const { currentIncarnation: life } = site.machine(id);
   const system = life && operatingSystems.get(life);
   let isHeld = false;
   const stop = (): void => {
     if (isHeld) return;
     isHeld = true;
-    site.holdDown(id, true);
+    site.crashAndHold(id, true);
   };
   if (system === undefined) stop();
   else {
@@ -55,6 +55,6 @@ function terminateNode(site: FaultSite, id: string, graceMs: number): Lift {
   }
   return () => {
     stop();
-    site.letUp(id);
+    site.releaseHold(id);
   };
 }

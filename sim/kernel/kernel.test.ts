@@ -182,7 +182,7 @@ describe('events of dead nodes', () => {
         kernel.schedule('timer', node, 1e9, () => {}),
       );
       for (const timer of timers.slice(5)) kernel.cancel(timer);
-      kernel.bury(node);
+      kernel.markCrashed(node);
       // Neither cancelling a crashed node's timer nor replying to a crashed caller may increase the
       // count of dead events in the queue.
       for (const timer of timers) kernel.cancel(timer);
@@ -199,7 +199,7 @@ describe('events of dead nodes', () => {
   test('are not even queued once their owner is dead', () => {
     const kernel = new Kernel();
     const node = owner('n');
-    kernel.bury(node);
+    kernel.markCrashed(node);
     kernel.cancel(kernel.schedule('answer', node, 5, () => {}));
     expect([kernel.queue.size, node.queued]).toEqual([0, 0]);
   });
@@ -212,7 +212,7 @@ describe('events of dead nodes', () => {
       kernel.schedule('timer', dead, 5000 - i, () => void ran.push(-1));
       if (i % 3 === 0) kernel.schedule('timer', living, 5000 - i, () => void ran.push(kernel.now));
     }
-    kernel.bury(dead);
+    kernel.markCrashed(dead);
     expect(kernel.queue.size).toBe(1000);
     drainKernel(kernel);
     expect(ran).toEqual(Array.from({ length: 1000 }, (_, i) => 2003 + 3 * i));

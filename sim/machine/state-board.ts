@@ -91,7 +91,13 @@ export class StateBoard {
       if (isObserved) (changed ??= {})[field] = kept;
     }
     if (changed === undefined) return;
-    this.kernel.tell({ kind: 'state', node, incarnation, label: 'state', payload: changed });
+    this.kernel.addTraceRecord({
+      kind: 'state',
+      node,
+      incarnation,
+      label: 'state',
+      payload: changed,
+    });
     this.notifyListeners();
     if (this.watching.size === 0) return;
     this.checkInvariants({ node, incarnation, timeMs: usToMs(this.kernel.now), fields: changed });

@@ -32,7 +32,7 @@ export class Network {
   /** If true, detects senders that mutate a message after sending it. */
   isStrict = false;
   /** Called when a network fault (a rule) starts, so that RPCs can fail on links that it cuts. */
-  whenRuled: (rule: LinkRule) => void = () => {};
+  onRuleAdded: (rule: LinkRule) => void = () => {};
   /** Called after a network fault has started or ended. */
   readonly ruleListeners: Set<() => void> = new Set();
   profile: NetworkProfile;
@@ -152,7 +152,7 @@ export class Network {
   /** Activates a network fault. Returns a function that removes it. */
   addRule(rule: LinkRule): () => void {
     const remove = this.rules.add(rule);
-    this.whenRuled(rule);
+    this.onRuleAdded(rule);
     for (const listener of this.ruleListeners) listener();
     return () => {
       remove();
@@ -252,7 +252,7 @@ export class Network {
   unknown(link: Link, lane: Lane, n: number): void {
     const { from, to } = link;
     this.counters.unknown++;
-    this.kernel.tell({ kind: 'unknown', node: to, label: lane.type, from, n });
+    this.kernel.addTraceRecord({ kind: 'unknown', node: to, label: lane.type, from, n });
     this.lose(link, lane, n);
   }
 

@@ -67,7 +67,11 @@ describe('a process that exits with an error accepted by exitsOn', () => {
     const { world, trace, went } = await end(ways[name]!);
 
     expect(world.failure).toBeUndefined();
-    expect([world.crashes, world.machine('n').life, went]).toEqual([1, undefined, []]);
+    expect([world.crashes, world.machine('n').currentIncarnation, went]).toEqual([
+      1,
+      undefined,
+      [],
+    ]);
     expect(crashes(trace)).toEqual(['exit by Fatal']);
   });
 
@@ -75,7 +79,8 @@ describe('a process that exits with an error accepted by exitsOn', () => {
     const reported: unknown[] = [];
     const trace = new Trace();
     const world = new World(1, { host: nodeHost(), trace });
-    const onExit = (error: unknown): void => void reported.push([error, world.machine('n').life]);
+    const onExit = (error: unknown): void =>
+      void reported.push([error, world.machine('n').currentIncarnation]);
     const program = (env: Env): void => void env.setTimer(5, throws);
     world.addNode('n', program, { ...isFatal, onExit });
     world.addNode('supervisor', async (env) => {

@@ -96,7 +96,8 @@ export class User {
     const height = started.height();
     const zone = await resolvers.get(node)!.lookup(name);
     // A name node that has restarted may have gone back to an earlier block for a while.
-    const hasRestarted = observer.nodes.get(node) !== started || !this.t.world.machine(node).life;
+    const hasRestarted =
+      observer.nodes.get(node) !== started || !this.t.world.machine(node).currentIncarnation;
     if (hasRestarted) return this.t.count('not checked: the name node restarted during a lookup');
     const allowed = observer.zonesSince(node, name, height);
     if (zone !== undefined) this.t.count('zone files found');

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { bugsOf } from '../../framework/pack/pack.ts';
 import { overSeeds, runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
@@ -20,7 +19,7 @@ testFake(chardonnay, 'chardonnay/contention', noPrepare);
 
 test('a snapshot with half of a transfer is caught without reported events', async () => {
   const scenario = chardonnay.scenarios.find(({ name }) => name === 'chardonnay/snapshot')!;
-  const { layers } = bugsOf(chardonnay).find(({ id }) => id === 'CD2')!;
+  const { layers } = chardonnay.bugs.find(({ id }) => id === 'CD2')!;
 
   const { result } = await runScenario(scenario, 1, { layers, params: { checkEvents: false } });
   expect(result.check).toBe(snapshotsShowEpochs.name);

@@ -13,7 +13,6 @@ import { farm } from './system.ts';
 import { lazy } from './testing/lazy.ts';
 import * as noValidation from './testing/no-validation.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
-import { bugsOf } from '../../framework/pack/pack.ts';
 
 const { scenarios, figures = [] } = farm;
 const quiet = scenarios.find(({ name }) => name === 'farm/quiet')!;
@@ -42,7 +41,7 @@ test('a coordinator that never replies to a transaction that writes fails', asyn
 
 test.each(['FA2', 'FA3'])('%s is caught without any failure of a machine', async (id) => {
   const scenario = scenarios.find(({ name }) => name === 'farm/commit-order')!;
-  const { layers } = bugsOf(farm).find((bug) => bug.id === id)!;
+  const { layers } = farm.bugs.find((bug) => bug.id === id)!;
 
   const { result } = await runScenario(scenario, 1, { layers });
   expect(result.check).toBe(ORDER_CHECK);
@@ -50,7 +49,7 @@ test.each(['FA2', 'FA3'])('%s is caught without any failure of a machine', async
 
 test('a transaction that starts before recovery (FA8) is both committed and aborted', async () => {
   const chaos = scenarios.find(({ isChaos }) => isChaos)!;
-  const { layers } = bugsOf(farm).find(({ id }) => id === 'FA8')!;
+  const { layers } = farm.bugs.find(({ id }) => id === 'FA8')!;
 
   // The loss that the scenario adds before the crash would hide this rare failure.
   const plan = makePlan(chaos, '5', withoutRejoining);

@@ -36,7 +36,10 @@ export class FarmObserver {
   /** Returns true if a machine is a member that has its data, and has not crashed since. */
   isLiveMember(machine: string): boolean {
     const member = this.membership?.ready.find((name) => nodeOf(name) === machine);
-    return member !== undefined && this.world.machine(machine).life?.incarnation === lifeOf(member);
+    return (
+      member !== undefined &&
+      this.world.machine(machine).currentIncarnation?.incarnation === lifeOf(member)
+    );
   }
 
   /**

@@ -108,7 +108,7 @@ export class GroupWatch<P extends Participant> {
 
   /** Returns true if the member's node has not crashed since the member joined. */
   private isRunning(member: string): boolean {
-    return this.world.machine(nodeOf(member)).life?.incarnation === lifeOf(member);
+    return this.world.machine(nodeOf(member)).currentIncarnation?.incarnation === lifeOf(member);
   }
 
   /** Returns the name and state of the membership service's node that has the newest view. */

@@ -104,7 +104,7 @@ export const paxos: Pack = defineSystem({
     size: 'servers',
     roles: {
       leader: ({ world }, { observer }) =>
-        observer.leaders().find((id) => world.machine(id).life !== undefined),
+        observer.leaders().find((id) => world.machine(id).currentIncarnation !== undefined),
     },
     absentRoles: ({ stableLeader }) =>
       stableLeader

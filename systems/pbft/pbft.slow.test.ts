@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { bugsOf } from '../../framework/pack/pack.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { overSeeds, runScenario } from '../../tools/testing/index.ts';
 import type { Signatures } from '../parts/signatures.ts';
@@ -34,7 +33,7 @@ test.each([
   ['PB8', 'late-votes', 'has no proof of that request'],
   ['PB11', 'two-faced', 'sent a commit for request'],
 ])('%s fails %s without any reported events', async (id, name, reason) => {
-  const { layers } = bugsOf(pbft).find((bug) => bug.id === id)!;
+  const { layers } = pbft.bugs.find((bug) => bug.id === id)!;
   const options = { seeds: 10, layers, params: { checkEvents: false } };
 
   await expect(overSeeds(scenarioOf(name), options)).rejects.toThrow(reason);

@@ -30,7 +30,7 @@ export class RaftObserver {
   /** Returns the status of a node's replica, or undefined if the node is not running. */
   statusOf(id: string, group: number): ReplicaStatus | undefined {
     const { env, node } = this.nodes.get(id) ?? {};
-    const isRunning = this.world.machine(id).life?.incarnation === env?.incarnation;
+    const isRunning = this.world.machine(id).currentIncarnation?.incarnation === env?.incarnation;
     return isRunning ? node?.status(group) : undefined;
   }
 

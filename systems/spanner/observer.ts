@@ -72,7 +72,10 @@ export class SpannerObserver {
     }
     if (event.type !== 'outcome' || this.isFinal.get(event.tid)?.() === true) return;
     const { tid, outcome } = event;
-    const [{ life }, reportedIn] = [this.t.world.machine(node), this.t.world.kernel.event];
+    const [{ currentIncarnation: life }, reportedIn] = [
+      this.t.world.machine(node),
+      this.t.world.kernel.event,
+    ];
     this.isFinal.set(tid, () => life?.diedIn !== reportedIn);
     this.outcomes.set(tid, outcome);
     if (outcome === 'ABORTED') return;

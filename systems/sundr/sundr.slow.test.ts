@@ -8,7 +8,6 @@ import { sundrLayers, type SundrLayers } from './reference.ts';
 import { sundr } from './system.ts';
 import * as lazy from './testing/lazy.ts';
 import { makeApplication } from './workload.ts';
-import { bugsOf } from '../../framework/pack/pack.ts';
 
 // With the first seed of `malformed-lies`, the clients detect a lie before any operation ends.
 testSystem(sundr, { seeds: 2 });
@@ -113,7 +112,7 @@ test('a client may sign an identical structure again after a rejection', async (
     });
     await t.clientsDone();
   };
-  const { layers } = bugsOf(sundr).find(({ id }) => id === 'SU4')!;
+  const { layers } = sundr.bugs.find(({ id }) => id === 'SU4')!;
   const { result } = await runScenario({ ...scenarioOf('alter'), run }, 1, { layers });
 
   expect(result.verdict).toBe('pass');

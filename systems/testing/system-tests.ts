@@ -1,7 +1,6 @@
 /** Defines the standard tests for a system's scenarios, known bugs and figures. */
 import { expect, test } from 'vitest';
 import { hiddenSteps } from '../../framework/explain/testing/hidden-steps.ts';
-import { bugsOf } from '../../framework/pack/pack.ts';
 import type { JsonObject } from '../../framework/definitions/define/plan.ts';
 import type { Figure, FigureCurve, Pack, Scenario } from '../../framework/authoring/index.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
@@ -72,7 +71,7 @@ export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
     },
   );
 
-  test.each(bugsOf(pack).map((bug) => [bug.id, bug.title, bug] as const))(
+  test.each(pack.bugs.map((bug) => [bug.id, bug.title, bug] as const))(
     '%s is caught: %s',
     async (id, _, bug) => {
       const caught = await catchBug(pack, bug, MAX_BUG_SEEDS, firstSeeds[id]);
@@ -96,7 +95,7 @@ export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
  * @param params the scenario's parameters. Default: its own
  */
 export function testCaughtOften(pack: Pack, id: string, params: JsonObject = {}): void {
-  const { scenarios, layers } = bugsOf(pack).find((one) => one.id === id)!;
+  const { scenarios, layers } = pack.bugs.find((one) => one.id === id)!;
   test(`${scenarios[0]} catches ${id} with at least a third of its seeds`, async () => {
     const scenario = pack.scenarios.find(({ name }) => name === scenarios[0])!;
     let caught = 0;
@@ -128,7 +127,7 @@ export function testFiguresBreak(pack: Pack, cheap: SystemTestOptions['figures']
   test.each(figures.map((figure) => [figure.name, figure.brokenBy, figure] as const))(
     'figure %s deviates from its reference values when bug %s is injected',
     async (name, id, figure) => {
-      const bug = bugsOf(pack).find((one) => one.id === id);
+      const bug = pack.bugs.find((one) => one.id === id);
       expect(figure.kind).toBeDefined();
       expect(bug?.layers).toBeDefined();
       for (const part of partsOf(figure, cheap[name])) {

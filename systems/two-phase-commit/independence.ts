@@ -98,7 +98,7 @@ function interrupting(
 
 async function runWhileDown(t: Tester<ClusterParams, unknown>): Promise<void> {
   const { params, world } = t;
-  const isUp = (node: string): boolean => world.machine(node).life !== undefined;
+  const isUp = (node: string): boolean => world.machine(node).currentIncarnation !== undefined;
   const restartMs = world.now() + DOWN_MS;
   // Use the idle coordinator, unless a shrunk or edited plan has crashed that one.
   const idle = t.clients[0]?.intents.length === 0 ? 0 : 1;

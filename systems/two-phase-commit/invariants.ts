@@ -92,7 +92,7 @@ export class CommitObserver {
   }
 
   private isUp(node: string, incarnation: number): boolean {
-    return this.t.world.machine(node).life?.incarnation === incarnation;
+    return this.t.world.machine(node).currentIncarnation?.incarnation === incarnation;
   }
 
   /**

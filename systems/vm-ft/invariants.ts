@@ -38,7 +38,9 @@ export class HostObserver {
    */
   private running(): (HostStatus & { readonly id: string })[] {
     return [...this.hosts.values()]
-      .filter(({ env }) => this.world.machine(env.id).life?.incarnation === env.incarnation)
+      .filter(
+        ({ env }) => this.world.machine(env.id).currentIncarnation?.incarnation === env.incarnation,
+      )
       .map(({ env, host }) => ({ id: env.id, ...host.status() }));
   }
 }

@@ -112,7 +112,7 @@ export const zookeeper: Pack = defineSystem({
   selectors: {
     leader: ({ world }, { observer: { replicas } }) =>
       [...replicas.keys()].find(
-        (id) => replicas.get(id)!.isLeader && world.machine(id).life !== undefined,
+        (id) => replicas.get(id)!.isLeader && world.machine(id).currentIncarnation !== undefined,
       ),
     holder: ({ plan }, { observer }) =>
       plan.params['locks'] === true ? observer.firstChildData(LOCK) : observer.holder,

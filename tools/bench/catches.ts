@@ -4,7 +4,7 @@ import { gradedTests, layersOf, type GradedTest } from '../grade/grading.ts';
 import { costOf } from '../grade/test-order.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
-import { Target } from '../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../framework/loader/load/node-fixture.ts';
 import { sum } from '../../framework/common/sum.ts';
 import { packs, userModules } from '../../scenarios/node-catalogue.ts';
 import { ignoreUnusedLayer } from './finds.ts';
@@ -21,10 +21,10 @@ async function fails(test: GradedTest, seed: number, bug?: string): Promise<bool
   const own = overridesOf(test);
   const isBlind = isOfficial && 'view' in registry.scenario(scenario).params.shape;
   const overrides = { ...own, params: { ...own.params, ...(isBlind && { view: false }) } };
-  const target = await Target.open(registry, { scenario, bug, overrides }, userModules).catch(
+  const fixture = await Fixture.open(registry, { scenario, bug, overrides }, userModules).catch(
     ignoreUnusedLayer,
   );
-  const report = await target?.run({ from: { seed: String(seed) }, isTraced: false });
+  const report = await fixture?.run({ from: { seed: String(seed) }, isTraced: false });
   return report !== undefined && report.result.verdict !== 'pass';
 }
 

@@ -6,8 +6,8 @@ import { mainScenariosOf, type Pack } from '../../framework/pack/pack.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import { isAsExpected } from '../../framework/definitions/judge/result.ts';
-import type { TargetSpec } from '../../framework/harness/job/job.ts';
-import { Target } from '../../framework/loader/load/node-target.ts';
+import type { FixtureSpec } from '../../framework/harness/job/job.ts';
+import { Fixture } from '../../framework/loader/load/node-fixture.ts';
 import { sum } from '../../framework/common/sum.ts';
 import { packs, userModules } from '../../scenarios/node-catalogue.ts';
 import { overridesOf } from './mutants/trials.ts';
@@ -21,11 +21,11 @@ const MAIN_SEEDS = 10;
 const registry = new Registry(packs);
 
 /** Rounds to two digits, so that a small change of a scenario rarely changes the order. */
-async function meanEvents(spec: TargetSpec, seeds: number): Promise<number> {
-  const target = await Target.open(registry, spec, userModules);
+async function meanEvents(spec: FixtureSpec, seeds: number): Promise<number> {
+  const fixture = await Fixture.open(registry, spec, userModules);
   let events = 0;
   for (let seed = 1; seed <= seeds; seed++) {
-    const { result } = await target.run({ from: { seed: String(seed) }, isTraced: false });
+    const { result } = await fixture.run({ from: { seed: String(seed) }, isTraced: false });
     if (!isAsExpected(result))
       throw new Error(`${spec.scenario} fails with seed ${seed}: ${result.reason}`);
     events += result.events;

@@ -6,7 +6,7 @@
  */
 import { Registry } from '../../framework/pack/registry.ts';
 import { gradedTests, layersOf, type GradedTest } from '../grade/grading.ts';
-import { Target } from '../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../framework/loader/load/node-fixture.ts';
 import { UserCodeError } from '../../framework/common/user-code-error.ts';
 import { packs, userModules } from '../../scenarios/node-catalogue.ts';
 import { overridesOf } from './mutants/trials.ts';
@@ -29,10 +29,10 @@ async function measureScenario(test: GradedTest): Promise<ScenarioYield> {
   const [found, times]: [string[], number[]] = [[], []];
   for (const bug of [...bugs, undefined]) {
     const spec = { scenario, bug, overrides: overridesOf(test) };
-    const target = await Target.open(registry, spec, userModules).catch(ignoreUnusedLayer);
-    if (target === undefined) continue;
+    const fixture = await Fixture.open(registry, spec, userModules).catch(ignoreUnusedLayer);
+    if (fixture === undefined) continue;
     const before = process.cpuUsage();
-    const { result } = await target.run({ from: { seed: '1' }, isTraced: false });
+    const { result } = await fixture.run({ from: { seed: '1' }, isTraced: false });
     if (result.verdict === 'pass') times.push(process.cpuUsage(before).user / 1000);
     else if (bug === undefined)
       throw new Error(`the reference implementation fails ${name}: ${result.reason}`);
@@ -42,7 +42,7 @@ async function measureScenario(test: GradedTest): Promise<ScenarioYield> {
 }
 
 /**
- * Ignores a `UserCodeError`, which `Target.open` throws if the scenario does not use the component
+ * Ignores a `UserCodeError`, which `Fixture.open` throws if the scenario does not use the component
  * that the bug replaces. Rethrows errors of other classes.
  */
 export function ignoreUnusedLayer(error: unknown): undefined {

@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
-import type { TargetInfo } from '../../framework/harness/job/job.ts';
+import type { FixtureInfo } from '../../framework/harness/job/job.ts';
 import { CourseProgress, type CourseStep } from './course-progress.ts';
 import { runSteps } from './course-steps.ts';
 import type { TestHost } from './run-test.ts';
@@ -29,7 +29,7 @@ async function round(hosts: number, verdictOf: (run: string) => string): Promise
   const host: TestHost = {
     open: async (scenario, options) => ({
       options,
-      info: { name: scenario, once: false, probes: [] } as unknown as TargetInfo,
+      info: { name: scenario, once: false, probes: [] } as unknown as FixtureInfo,
       run: async () => undefined,
       async *results(seeds) {
         for (const seed of seeds) {

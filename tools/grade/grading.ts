@@ -33,7 +33,7 @@ export interface GradedTest {
    * solution: those in {@link Scenario.observers}, or all of them. Default: every check counts.
    */
   readonly unscored?: 'observers' | 'all' | undefined;
-  /** See {@link Scenario.isBaseline}. */
+  /** See `Grading.isBaseline`. */
   readonly isBaseline?: boolean | undefined;
   /** A limit on the points of the test's unit that is known before any test runs. */
   readonly cap?: ScoreCap | undefined;

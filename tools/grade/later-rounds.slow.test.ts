@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { defineScenario } from '../../framework/definitions/define/scenario.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
-import type { TargetInfo } from '../../framework/harness/job/job.ts';
+import type { FixtureInfo } from '../../framework/harness/job/job.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { runPlan } from '../../framework/harness/run/run-plan.ts';
@@ -48,7 +48,7 @@ async function run({ set = [] }: TestOptions): Promise<RunResult> {
 const host: TestHost = {
   open: async (_, options) => ({
     options,
-    info: {} as TargetInfo,
+    info: {} as FixtureInfo,
     run: async () => undefined,
     async *results() {
       yield await run(options);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { defineScenario } from '../../framework/definitions/define/scenario.ts';
-import type { JobReport, TargetInfo } from '../../framework/harness/job/job.ts';
+import type { JobReport, FixtureInfo } from '../../framework/harness/job/job.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { runPlan } from '../../framework/harness/run/run-plan.ts';
@@ -19,7 +19,7 @@ test.each([
     const host: TestHost = {
       open: async (_, options) => ({
         options,
-        info: {} as TargetInfo,
+        info: {} as FixtureInfo,
         run: async () => ({ result: repeats ? failed : result }) as JobReport,
         async *results() {
           yield options.set?.includes('rules=course') === true ? result : failed;

@@ -8,7 +8,7 @@ import type { SweepHeader } from '../../framework/definitions/files/sweep-file.t
 import { isSameFailure } from '../../framework/definitions/judge/failure-key.ts';
 import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
 import { storedCheckName } from '../../framework/definitions/define/stored-check-names.ts';
-import type { Job, JobReport, TargetInfo } from '../../framework/harness/job/job.ts';
+import type { Job, JobReport, FixtureInfo } from '../../framework/harness/job/job.ts';
 import { CHECK_RULES } from '../../framework/harness/run/run-checks.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import { summarise } from '../../framework/harness/sweep/tally.ts';
@@ -27,7 +27,7 @@ export interface TestOptions {
 /** A scenario and its code, ready to run. Both methods give undefined if they are interrupted. */
 export interface OpenTest {
   readonly options: TestOptions;
-  readonly info: TargetInfo;
+  readonly info: FixtureInfo;
   run(job: Job): Promise<JobReport | undefined>;
   /**
    * Runs seeds, and yields their results in the same order.

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { packs } from '../../scenarios/index.ts';
 import { componentsOf } from '../../framework/definitions/define/lab-component.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
-import type { TargetInfo } from '../../framework/harness/job/job.ts';
+import type { FixtureInfo } from '../../framework/harness/job/job.ts';
 import { gradedTests, packWithScenario, scenarioLayers } from './grading.ts';
 import type { Outcome } from './outcome.ts';
 import { planTests } from './plan.ts';
@@ -59,7 +59,7 @@ function hostFor(solution: Solution, only?: readonly string[]): TestHost {
   return {
     open: async (scenario, options): Promise<OpenTest> => ({
       options,
-      info: { name: scenario, once: false, probes: [] } as unknown as TargetInfo,
+      info: { name: scenario, once: false, probes: [] } as unknown as FixtureInfo,
       run: async () => undefined,
       async *results(seeds) {
         for (const seed of seeds) yield resultOf(scenario, seed);

@@ -10,7 +10,7 @@ import { packageFile } from '../../framework/common/node-package-file.ts';
 import { gradedTests, layersOf, scenarioNamed } from '../grade/grading.ts';
 import type { SentFailure } from '../../framework/definitions/files/sent-failure-file.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
-import { Target } from '../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../framework/loader/load/node-fixture.ts';
 import { labPacks } from '../../scenarios/labs.ts';
 import { userModules } from '../../scenarios/node-user-modules.ts';
 import { problemsIn } from '../viewer/testing/node-axe.ts';
@@ -362,8 +362,10 @@ describePages('the page of the labs', (pages) => {
     const expected: string[] = [];
     for (const { scenario, set, schedule } of tests) {
       const spec = { scenario, impl, overrides: { params: parseSettings(set), schedule } };
-      const target = await Target.open(new Registry(labPacks), spec, userModules);
-      expected.push(summaryOf((await target.run({ from: { seed: '1' }, isTraced: false })).result));
+      const fixture = await Fixture.open(new Registry(labPacks), spec, userModules);
+      expected.push(
+        summaryOf((await fixture.run({ from: { seed: '1' }, isTraced: false })).result),
+      );
     }
 
     const results = await page.evaluate<RunResult[]>(`(async () => {

@@ -1,6 +1,6 @@
 import { groupBy } from '../../framework/common/group-by.ts';
 import { describeKind, referenceLabel, type Figure } from '../../framework/pack/figure.ts';
-import { bugsOf, type Pack } from '../../framework/pack/pack.ts';
+import { type Pack } from '../../framework/pack/pack.ts';
 import {
   admitsFlatLine,
   FLAT_LINE,
@@ -154,7 +154,7 @@ function closenessOf(figure: Figure, curves: readonly MeasuredCurve[]): string {
 }
 
 function bugSentence({ pack, figure }: MeasuredFigure, up: string): Markup | undefined {
-  const bug = bugsOf(pack).find(({ id }) => id === figure.brokenBy);
+  const bug = pack.bugs.find(({ id }) => id === figure.brokenBy);
   if (bug === undefined) return undefined;
   const address = bugAddress(bug);
   const id = address === undefined ? bug.id : html`<a href="${up}${address}">${bug.id}</a>`;

@@ -32,11 +32,11 @@ test('every link and frame has a target', () => {
 function isAddress(address: string): boolean {
   if (address === '') return true;
   const [kind, name] = address.split('=');
-  return packs.some(({ name: pack, lessons = [], specimens, scenarios }) => {
+  return packs.some(({ name: pack, lessons = [], bugs, scenarios }) => {
     if (kind === 'lesson') return lessons.some((lesson) => lesson.name === name);
     if (kind === 'system') return pack === name;
     if (kind === 'challenge') return lessons.some((one) => one.name === name && one.challenge);
-    if (kind === 'bug') return specimens.some(({ id }) => id === name);
+    if (kind === 'bug') return bugs.some(({ id }) => id === name);
     return kind === 'scenario' && scenarios.some((scenario) => scenario.name === name);
   });
 }

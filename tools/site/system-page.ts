@@ -1,4 +1,4 @@
-import { bugsOf, type Pack } from '../../framework/pack/pack.ts';
+import { type Pack } from '../../framework/pack/pack.ts';
 import type { Lesson } from '../../framework/pack/lesson.ts';
 import { isPlayable } from '../../framework/loader/live/playground-spec.ts';
 import { escaped } from '../../framework/report/export/xml.ts';
@@ -48,7 +48,7 @@ function lessonCards({ name, title, source, challenge }: Lesson): Markup {
 /** Turns the IDs of a system's bugs in the rows of tables into links that run the bugs. */
 function withBugLinks(markdown: string, pack: Pack): string {
   const link = (word: string): string => {
-    const bug = bugsOf(pack).find(({ id }) => id === word);
+    const bug = pack.bugs.find(({ id }) => id === word);
     const address = bug && bugAddress(bug);
     return address === undefined ? word : `[${word}](../${address})`;
   };
@@ -56,7 +56,7 @@ function withBugLinks(markdown: string, pack: Pack): string {
 }
 
 function bugTable(pack: Pack): string {
-  const rows = bugsOf(pack).map(({ id, title, guarantee }) => [id, cell(title), cell(guarantee)]);
+  const rows = pack.bugs.map(({ id, title, guarantee }) => [id, cell(title), cell(guarantee)]);
   if (rows.length === 0) return '';
   return `## Known bugs
 Each link enables the bug, and searches for a run in which it causes a failure.

@@ -116,9 +116,9 @@ const MAX_COLUMNS = 100;
 const isTest = (file: string): boolean => file.endsWith('.test.ts');
 /** Removes `framework/` or `tools/` from a path. The rules name a folder without its parent. */
 const withoutParent = (file: string): string => file.replace(/^(framework|tools)\//, '');
-/** Returns true for a test, or for a test helper in a nested `testing/` folder. */
+/** Returns true for a test, or for a helper in `test-support/` or a nested `testing/` folder. */
 const isForTests = (file: string): boolean =>
-  isTest(file) || /.\/testing\//.test(withoutParent(file));
+  isTest(file) || /^test-support\/|.\/testing\//.test(withoutParent(file));
 const folderOf = (file: string): string => withoutParent(file).split('/')[0] ?? '';
 const isCore = (file: string): boolean => folderOf(file) in core && !isTest(file);
 

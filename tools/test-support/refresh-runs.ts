@@ -6,7 +6,7 @@ import type { JsonTestResults } from 'vitest/node';
 import { mainScenarioOf, type Pack } from '../../framework/pack/pack.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import type { Job, JobReport } from '../../framework/harness/job/job.ts';
-import { Target } from '../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../framework/loader/load/node-fixture.ts';
 import { userModules } from '../../scenarios/node-catalogue.ts';
 import { registry } from '../../scenarios/testing/caught.ts';
 import { withTempFolder } from '../bench/measure.ts';
@@ -24,8 +24,8 @@ export async function runOnce(
   from: Job['from'],
   bug?: string,
 ): Promise<JobReport> {
-  const target = await Target.open(registry, { scenario, bug, overrides: {} }, userModules);
-  return await target.run({ from, isTraced: false });
+  const fixture = await Fixture.open(registry, { scenario, bug, overrides: {} }, userModules);
+  return await fixture.run({ from, isTraced: false });
 }
 
 /** Runs the `faultlab` command in a temporary folder. */

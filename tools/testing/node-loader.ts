@@ -9,10 +9,10 @@ import { builtins } from '../../framework/loader/user-code/builtins.ts';
 import { scenarioOf } from '../../framework/loader/user-code/exported-scenario.ts';
 import { loadUserFolder } from '../../framework/loader/user-code/node-user-folder.ts';
 import {
-  loadTarget,
+  loadFixture,
   scenarioStateWarning,
   type LoadSpec,
-} from '../../framework/loader/load/node-load-target.ts';
+} from '../../framework/loader/load/node-load-fixture.ts';
 import { loadUserCode, type UserCode } from '../../framework/loader/user-code/node-user-code.ts';
 import { UserCodeError } from '../../framework/common/user-code-error.ts';
 import { callerFile } from '../../framework/nodejs/runtime/call-sites.ts';
@@ -158,7 +158,7 @@ export async function loadCode(
   const { packs, userModules, loaders = [], packsOfFile } = await catalogueFor(spec);
   builtins().retake();
   const loaded = await withRunnerImports(() =>
-    loadTarget(new Registry(packs), spec, userModules, loaders, packsOfFile),
+    loadFixture(new Registry(packs), spec, userModules, loaders, packsOfFile),
   );
   const { scenario, implementation, underTest, code, remarks } = loaded;
   for (const remark of remarks) warnOnce(remark);

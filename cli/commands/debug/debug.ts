@@ -25,7 +25,7 @@ import { print, warn } from '../../terminal/output.ts';
 import { textWidth } from '../../../framework/report/text/node-width.ts';
 import { savedTestRun } from '../../../tools/grade/go/saved-trace.ts';
 import { DEFAULT_PORT, parsePort, parseStopRequest, type DebugOptions } from './options.ts';
-import { GO_ADVICE, openTarget, searchStop, type FoundStop } from './search.ts';
+import { GO_ADVICE, openFixture, searchStop, type FoundStop } from './search.ts';
 import { setIdle } from '../../terminal/progress.ts';
 
 /** The environment variable that marks the child process. */
@@ -58,12 +58,12 @@ export async function debugCommand(what: string, options: DebugOptions): Promise
   if (!isAttached) await requireFreePort(port);
   const found = await searchInChild();
   if (typeof found === 'number') return found;
-  const target = await openTarget(run);
+  const fixture = await openFixture(run);
   setIdle(true);
   printStop(found);
   if (!isAttached) printAttachAdvice(port);
   let hasStopped = false;
-  const { result } = await runToStop(target, run.job, found.stop, () => {
+  const { result } = await runToStop(fixture, run.job, found.stop, () => {
     hasStopped = true;
     // Opening and waiting must be one call. Otherwise a debugger could ask to continue in between.
     if (!isAttached) inspector.open(port, HOST, true);

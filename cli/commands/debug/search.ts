@@ -3,13 +3,13 @@ import { findStop, type Stop, type StopQuery } from '../../../framework/loader/d
 import { showsCode } from '../../../framework/harness/job/shown-code.ts';
 import { Registry } from '../../../framework/pack/registry.ts';
 import type { RunResult } from '../../../framework/definitions/judge/result.ts';
-import { Target } from '../../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../../framework/loader/load/node-fixture.ts';
 import { causesOf } from '../../../framework/report/trace/event-groups.ts';
 import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
 import { Trace } from '../../../sim/index.ts';
 import { blaming } from '../../options/error-lines.ts';
 import type { Subject } from '../../options/subject.ts';
-import { targetSpec } from '../../options/target-spec.ts';
+import { fixtureSpec } from '../../options/fixture-spec.ts';
 import { Runs } from '../../runs.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
 import { validateView, viewOf } from '../../terminal/trace-view.ts';
@@ -29,10 +29,10 @@ const MAX_EARLIER_EVENTS = 200;
 export const GO_ADVICE = 'For Go, use "faultlab test --debug".';
 
 /** Loads a run's scenario and code on this thread, where a debugger sees them. */
-export async function openTarget({ scenario, choices }: Subject): Promise<Target> {
-  const spec = targetSpec(scenario, choices);
+export async function openFixture({ scenario, choices }: Subject): Promise<Fixture> {
+  const spec = fixtureSpec(scenario, choices);
   const { packs, userModules, loaders, packsOfFile } = await catalogueFor(spec);
-  return await Target.open(new Registry(packs), spec, userModules, loaders, packsOfFile);
+  return await Fixture.open(new Registry(packs), spec, userModules, loaders, packsOfFile);
 }
 
 /**
@@ -58,16 +58,16 @@ export async function searchStop(
   }
   const { query, purpose } = queryFor(request, result, trace);
   const found = (stop: Stop): void => report({ stop, result, purpose: purpose(stop) });
-  const target = await openTarget(run);
+  const fixture = await openFixture(run);
   if (isKilled) {
     // This thread must not run past the event that killed the worker.
     const guarded: StopQuery['matches'] = (candidate) => {
       if (candidate.event >= (result.event ?? 0) && !query.matches(candidate)) throw noStop();
       return query.matches(candidate);
     };
-    await findStop(target, run.job, { ...query, matches: guarded }, found);
+    await findStop(fixture, run.job, { ...query, matches: guarded }, found);
   } else {
-    const stop = await findStop(target, run.job, query);
+    const stop = await findStop(fixture, run.job, query);
     if (stop !== undefined) return found(stop);
   }
   throw noStop();

@@ -2,10 +2,10 @@ import { existsSync, statSync } from 'node:fs';
 import { UsageError } from '../../../framework/common/usage-error.ts';
 import { isRecorded } from '../../options/recorded-run.ts';
 import { subject, type Subject, type SubjectOptions } from '../../options/subject.ts';
-import type { TargetOptions } from '../../options/target-options.ts';
+import type { FixtureOptions } from '../../options/fixture-options.ts';
 
 /** The options of `diff`. */
-export interface DiffOptions extends TargetOptions {
+export interface DiffOptions extends FixtureOptions {
   /** One or two seeds. Default: 1. */
   readonly seed?: readonly string[];
 }

@@ -5,7 +5,7 @@ import { UsageError } from '../../../framework/common/usage-error.ts';
 import { jobsFor } from '../../options/jobs.ts';
 import { ProgressLine } from '../../terminal/progress.ts';
 import { Runs } from '../../runs.ts';
-import { optionsOfWords } from '../../options/target-options.ts';
+import { optionsOfWords } from '../../options/fixture-options.ts';
 
 /** Returns true if the arguments are sweep files rather than runs. */
 export function areSweeps(paths: readonly string[]): boolean {

@@ -9,7 +9,7 @@ import { VERSION } from '../../../framework/common/version.ts';
 import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { OUTPUT } from '../../../framework/report/store/node-output-folder.ts';
 import { availableCores } from '../../../framework/loader/workers/node-cores.ts';
-import { Target } from '../../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../../framework/loader/load/node-fixture.ts';
 import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { checkGo, type GoCheck } from './check-go.ts';
@@ -17,7 +17,7 @@ import { nodeProblems } from './check-node.ts';
 import { knownDigests } from './known-digests.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { Runs } from '../../runs.ts';
-import { targetSpec } from '../../options/target-spec.ts';
+import { fixtureSpec } from '../../options/fixture-spec.ts';
 
 export interface DoctorOptions {
   readonly json?: boolean;
@@ -84,8 +84,8 @@ async function selfTest(
   known: string,
   runs: Runs,
 ): Promise<SelfTest | undefined> {
-  const target = await Target.open(new Registry(packs), targetSpec(scenario, {}), {});
-  const alone = await target.run(JOB);
+  const fixture = await Fixture.open(new Registry(packs), fixtureSpec(scenario, {}), {});
+  const alone = await fixture.run(JOB);
   const [first, again] = [await runs.run(JOB), await runs.run(JOB)];
   if (first === undefined || again === undefined) return undefined;
   const digests = [

@@ -18,7 +18,7 @@ import { writeFile } from '../../../framework/common/node-write-file.ts';
 import { listedPacks, packs } from '../../../scenarios/loaded-packs.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { parseCount } from '../../options/seeds.ts';
-import type { PackOptions } from '../../options/target-options.ts';
+import type { PackOptions } from '../../options/fixture-options.ts';
 import { Runs } from '../../runs.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';

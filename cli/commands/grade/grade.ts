@@ -35,7 +35,7 @@ import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { print } from '../../terminal/output.ts';
 import { textWidth } from '../../../framework/report/text/node-width.ts';
 import { parseBail, parseDuration, parseTimeout, seedRange } from '../../options/seeds.ts';
-import type { PackOptions } from '../../options/target-options.ts';
+import type { PackOptions } from '../../options/fixture-options.ts';
 import { projectSolution } from '../../../framework/loader/user-code/node-project.ts';
 import { watchRounds } from '../../watch/watch-rounds.ts';
 import { wantsScreen } from './watch/wants-screen.ts';

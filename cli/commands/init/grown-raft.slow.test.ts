@@ -9,7 +9,7 @@ import { gradedTests } from '../../../tools/grade/grading.ts';
 import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import { partialPlaygroundSpec } from '../../../framework/loader/live/playground-spec.ts';
 import { findStubs } from '../../../framework/loader/user-code/node-stubs.ts';
-import { Target } from '../../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../../framework/loader/load/node-fixture.ts';
 import { labPacks } from '../../../scenarios/labs.ts';
 import { userModules } from '../../../scenarios/node-user-modules.ts';
 
@@ -166,8 +166,8 @@ function grownTo(part: string, ...edits: readonly Edit[]): string {
 const registry = new Registry(labPacks);
 
 async function run(impl: string, scenario: string): Promise<RunResult> {
-  const target = await Target.open(registry, { scenario, impl, overrides: {} }, userModules);
-  return (await target.run({ from: { seed: '1' }, isTraced: false })).result;
+  const fixture = await Fixture.open(registry, { scenario, impl, overrides: {} }, userModules);
+  return (await fixture.run({ from: { seed: '1' }, isTraced: false })).result;
 }
 
 const testsOf = (part: string): string[] =>

@@ -8,7 +8,7 @@ import { Registry } from '../../../framework/pack/registry.ts';
 import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import { userModules } from '../../../scenarios/node-catalogue.ts';
 import { inspectCode } from '../../../framework/loader/load/node-inspect.ts';
-import { Target } from '../../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../../framework/loader/load/node-fixture.ts';
 import { gradedTests, hintOn, labsOf } from '../../../tools/grade/grading.ts';
 import { systemNames } from '../../../scenarios/node-system-names.ts';
 import { packageFile } from '../../../framework/common/node-package-file.ts';
@@ -25,10 +25,10 @@ async function runs(
   scenario: string,
   seeds: readonly number[],
 ): Promise<RunResult[]> {
-  const target = await Target.open(registry, { scenario, impl, overrides: {} }, userModules);
+  const fixture = await Fixture.open(registry, { scenario, impl, overrides: {} }, userModules);
   const results: RunResult[] = [];
   for (const seed of seeds) {
-    results.push((await target.run({ from: { seed: String(seed) }, isTraced: false })).result);
+    results.push((await fixture.run({ from: { seed: String(seed) }, isTraced: false })).result);
   }
   return results;
 }
@@ -42,10 +42,10 @@ describe('a skeleton', () => {
       packs: [join(own, 'system.ts')],
       overrides: {},
     };
-    const target = await Target.open(registry, spec, userModules);
+    const fixture = await Fixture.open(registry, spec, userModules);
     const job = { from: { seed: '1' }, isTraced: false };
 
-    expect((await target.run(job)).result).toMatchObject({ check: 'linearizable' });
+    expect((await fixture.run(job)).result).toMatchObject({ check: 'linearizable' });
   });
 
   test.each([

@@ -39,13 +39,13 @@ export interface OfficialCell {
   readonly bug: KnownBug;
   /** The 1-based number of the pass, which is also the seed of each test. */
   readonly pass: number;
-  readonly tests: readonly OfficialTarget[];
+  readonly tests: readonly OfficialFixture[];
 }
 
 /**
  * An official test, and the value of its `view` parameter, which enables checks of internal state.
  */
-export interface OfficialTarget {
+export interface OfficialFixture {
   readonly test: string;
   /** False to turn off checks of internal state. Null if the test has no `view` parameter. */
   readonly view: false | null;
@@ -96,7 +96,7 @@ function killCells(
   return views.map((one) => ({ kind: 'kill', bug, scenario, view: one }));
 }
 
-interface ListedTest extends OfficialTarget {
+interface ListedTest extends OfficialFixture {
   readonly once: boolean;
 }
 
@@ -109,6 +109,6 @@ function officialTests(pack: Pack): readonly ListedTest[] {
 }
 
 /** Returns the tests of a pass. Tests that measure memory run only in the first pass. */
-function testsOf(tests: readonly ListedTest[], pass: number): readonly OfficialTarget[] {
+function testsOf(tests: readonly ListedTest[], pass: number): readonly OfficialFixture[] {
   return tests.filter(({ once }) => !once || pass === 1);
 }

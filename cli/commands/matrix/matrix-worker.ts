@@ -4,7 +4,7 @@ import type { SeedSearch, OfficialPass } from '../../../tools/grade/matrix/kill-
 import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { WorkersClosed } from '../../../framework/loader/workers/node-workers.ts';
 import { Runs } from '../../runs.ts';
-import type { CodeOptions, PackOptions, TargetOptions } from '../../options/target-options.ts';
+import type { CodeOptions, PackOptions, FixtureOptions } from '../../options/fixture-options.ts';
 import type { KillCell, OfficialCell } from './cells.ts';
 import { hunt, type SearchLimits, type BugTrial } from './hunt.ts';
 
@@ -103,13 +103,13 @@ export class MatrixWorker {
     return undefined;
   }
 
-  /** Opens a target in this worker, unless it is already open. Returns undefined if interrupted. */
+  /** Opens a fixture in this worker, unless it is already open. Returns undefined if interrupted. */
   private async switchTarget(
     { scenario, view }: Place,
     code: CodeOptions,
   ): Promise<Runs | undefined> {
     const { pack } = this;
-    const options: TargetOptions = {
+    const options: FixtureOptions = {
       pack,
       ...code,
       ...(view === null ? {} : { set: [`view=${view}`] }),

@@ -12,10 +12,9 @@ import { matrixRows } from './rows.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { ProgressLine } from '../../terminal/progress.ts';
 import { pageWidth } from '../../../framework/report/text/node-width.ts';
-import type { PackOptions } from '../../options/target-options.ts';
+import type { PackOptions } from '../../options/fixture-options.ts';
 import { scenariosLike } from '../../options/scenario-names.ts';
 import { parseCount } from '../../options/seeds.ts';
-import { bugsOf } from '../../../framework/pack/pack.ts';
 import {
   RENAMED_CHECKS,
   RENAMED_COMMON_CHECKS,
@@ -103,7 +102,7 @@ export async function matrixCommand(
 /** Returns the IDs of the bugs in the user's packs, or [] if `--pack` was not given. */
 function userBugIds(): readonly string[] {
   const named = ownPacks();
-  const ids = named.flatMap(bugsOf).map(({ id }) => id);
+  const ids = named.flatMap((pack) => pack.bugs).map(({ id }) => id);
   if (ids.length > 0 || named.length === 0) return ids;
   const names = named.map(({ name }) => name).join(', ');
   throw new UsageError(`--pack: ${names} has no known bugs; add one to its "bugs" list`);

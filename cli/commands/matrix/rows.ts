@@ -9,7 +9,7 @@ import {
   type OfficialPass,
 } from '../../../tools/grade/matrix/kill-matrix.ts';
 import { inOrder } from '../../../framework/loader/workers/in-order.ts';
-import type { PackOptions } from '../../options/target-options.ts';
+import type { PackOptions } from '../../options/fixture-options.ts';
 import type { Cell } from './cells.ts';
 import type { SearchLimits } from './hunt.ts';
 import { MatrixWorker, BaselineCache } from './matrix-worker.ts';

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { playgroundSpec } from '../../../framework/loader/live/playground-spec.ts';
 import type { RunSpec } from '../../../framework/pack/run-spec.ts';
-import { isPath } from '../../../framework/loader/load/node-load-target.ts';
+import { isPath } from '../../../framework/loader/load/node-load-fixture.ts';
 import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { playgroundPage } from '../../../framework/report/page/node-html-page.ts';
 import { writeFile } from '../../../framework/common/node-write-file.ts';
 import { OUTPUT } from '../../../framework/report/store/node-output-folder.ts';
-import type { TargetOptions } from '../../options/target-options.ts';
-import { targetSpec } from '../../options/target-spec.ts';
+import type { FixtureOptions } from '../../options/fixture-options.ts';
+import { fixtureSpec } from '../../options/fixture-spec.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { withoutAlias } from '../../../framework/definitions/define/lab-alias.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
@@ -21,7 +21,7 @@ import { projectFor } from './project.ts';
 import { Registry } from '../../../framework/pack/registry.ts';
 
 export interface PlayCommandOptions extends Pick<
-  TargetOptions,
+  FixtureOptions,
   'impl' | 'reference' | 'pack' | 'set'
 > {
   /** True to play the reference implementation even inside a project. */
@@ -50,7 +50,7 @@ export async function playCommand(
   const { impl, reference, pack, out, serve = false, open = true } = options;
   if (options.seed === '') throw new UsageError('--seed is empty; give a number or a string');
   // Reject invalid options before any code is loaded.
-  targetSpec('', options);
+  fixtureSpec('', options);
   const withSeed = (spec: RunSpec): RunSpec => ({ ...spec, seed: options.seed ?? spec.seed });
   const scenarioFile = what !== undefined && isPath(what) ? what : undefined;
   if ((impl ?? pack ?? scenarioFile) === undefined)

@@ -2,14 +2,14 @@
 import { statSync } from 'node:fs';
 import { projectSolution } from '../../../framework/loader/user-code/node-project.ts';
 import { exportsBelow, isFolder } from '../../../framework/loader/user-code/node-source-folder.ts';
-import type { TargetOptions } from '../../options/target-options.ts';
+import type { FixtureOptions } from '../../options/fixture-options.ts';
 import { packs, packsNamed } from '../../../scenarios/loaded-packs.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
 
 /** Files that were written within this time were created together and not edited, in ms. */
 const SAME_TIME_MS = 2000;
 
-interface ProjectOptions extends Pick<TargetOptions, 'impl' | 'pack'> {
+interface ProjectOptions extends Pick<FixtureOptions, 'impl' | 'pack'> {
   readonly lessons?: boolean;
   readonly out?: string;
 }

@@ -14,7 +14,7 @@ import { optionWords } from '../../../framework/report/repro.ts';
 import { planHash } from '../../../framework/report/store/node-output-folder.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import type { SeedOptions } from '../../options/seeds.ts';
-import type { TargetOptions } from '../../options/target-options.ts';
+import type { FixtureOptions } from '../../options/fixture-options.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import {
   lastFailures,
@@ -35,18 +35,18 @@ import { availableCores } from '../../../framework/loader/workers/node-cores.ts'
 import type { SweepSummary } from '../../../framework/harness/sweep/summary.ts';
 import { sweepHeader } from '../../running/sweep-header.ts';
 
-export interface CompareOptions extends TargetOptions, SeedOptions, JobsOption {
+export interface CompareOptions extends FixtureOptions, SeedOptions, JobsOption {
   readonly vary?: readonly string[] | undefined;
   readonly measure?: readonly string[] | undefined;
   readonly onlyFailed?: boolean | undefined;
 }
 
-interface RowTarget {
+interface RowFixture {
   readonly scenario: string;
-  readonly options: TargetOptions;
+  readonly options: FixtureOptions;
 }
 
-interface Row extends RowTarget {
+interface Row extends RowFixture {
   readonly place: ComparisonRow;
 }
 
@@ -171,9 +171,9 @@ async function rowsOf(
 }
 
 /** Returns those of {@link YIELDING_OPTIONS} that are parameters of a scenario. */
-async function yieldingParams(target: RowTarget, opener: RowOpener): Promise<readonly string[]> {
+async function yieldingParams(fixture: RowFixture, opener: RowOpener): Promise<readonly string[]> {
   try {
-    const { params = [] } = (await opener.open(target)).info;
+    const { params = [] } = (await opener.open(fixture)).info;
     return YIELDING_OPTIONS.filter((name) => params.includes(name));
   } catch (error) {
     // The scenario may need the varied parameter. If not, its rows report the error.
@@ -234,7 +234,7 @@ class RowOpener {
     this.jobs = jobs;
   }
 
-  async open({ scenario, options }: RowTarget): Promise<Runs> {
+  async open({ scenario, options }: RowFixture): Promise<Runs> {
     try {
       return (this.runs = await Runs.next(
         this.runs,

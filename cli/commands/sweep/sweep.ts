@@ -10,15 +10,15 @@ import { scenariosLike } from '../../options/scenario-names.ts';
 import { parseBail, parseDuration, seedRange, type SeedOptions } from '../../options/seeds.ts';
 import { parseShard, seedsOfShard } from './shard.ts';
 import { placeOf, sweepEach, type SweepJob } from '../../running/sweep-runs.ts';
-import type { TargetOptions } from '../../options/target-options.ts';
+import type { FixtureOptions } from '../../options/fixture-options.ts';
 import { scenarioLayers } from '../../../tools/grade/grading.ts';
 import { watchedPaths, watchRounds } from '../../watch/watch-rounds.ts';
 import type { ReporterOptions } from '../../options/reporters.ts';
 import { withReporter } from '../../reporters/with-reporter.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { hasOnlyCodeOptions } from '../../../framework/report/repro.ts';
-import { isPath } from '../../../framework/loader/load/node-load-target.ts';
-import type { Hunted } from '../../running/hunt.ts';
+import { isPath } from '../../../framework/loader/load/node-load-fixture.ts';
+import type { PlannedSweep } from '../../running/other-tests.ts';
 import { unlessClosed } from '../../../framework/loader/workers/node-workers.ts';
 import { compare, withSameSeeds } from './compare.ts';
 import { parseVariables } from './variables.ts';
@@ -29,7 +29,7 @@ import { printNotes } from '../../terminal/output.ts';
 const SEARCH_SEEDS = 10;
 
 export interface SweepCommandOptions
-  extends TargetOptions, SeedOptions, JobsOption, ReporterOptions {
+  extends FixtureOptions, SeedOptions, JobsOption, ReporterOptions {
   readonly shard?: string | undefined;
   /** The number of failures after which to stop. `true` means 1. */
   readonly bail?: string | true | undefined;
@@ -103,7 +103,7 @@ async function sweepScenarios(
         ? { skipped: (exitCode: number) => void exitCodes.push(exitCode) }
         : undefined,
     opened: (runs: Runs) => runs.warnOfIdleCode(),
-    huntOf,
+    planSweep,
   };
   for await (const { summary } of sweepEach(sweeps, interrupted, reporter)) {
     exitCodes.push(summary.exitCode);
@@ -117,7 +117,7 @@ async function sweepScenarios(
  * Returns what runs if the user has chosen no settings: the other tests of a lab or system, or the
  * search for faults in a user's scenario.
  */
-async function huntOf(runs: Runs): Promise<Hunted> {
+async function planSweep(runs: Runs): Promise<PlannedSweep> {
   const { scenario, info, options } = runs;
   const isScenario = [info.name, info.test].includes(scenario) || isPath(scenario);
   if (isScenario && info.isSearched === true) {
@@ -125,8 +125,8 @@ async function huntOf(runs: Runs): Promise<Hunted> {
     return { runs: await Runs.next(runs, scenario, searched, runs.interrupted) };
   }
   if (isScenario || !hasOnlyCodeOptions(options)) return { runs };
-  const { planHunt } = await import('./plan-hunt.ts');
-  return await planHunt(runs);
+  const { planOtherTests } = await import('./plan-other-tests.ts');
+  return await planOtherTests(runs);
 }
 
 /**
@@ -148,11 +148,14 @@ async function skipIncompatible(
   const skipped = packs
     .flatMap((pack) => pack.scenarios)
     .filter(({ name }) => scenarios.includes(name) && !words.includes(name))
-    .filter(({ layers, onlyOurs, contract }) => {
+    .filter(({ layers, referenceOnlyReason, contract }) => {
       const isReplaced = contract?.isVariant && contract.exports.some((n) => exported.includes(n));
       const lacksPart = contract?.optional?.some((n) => !exported.includes(n));
       return (
-        onlyOurs !== undefined || isReplaced || lacksPart || !exported.some((n) => n in layers)
+        referenceOnlyReason !== undefined ||
+        isReplaced ||
+        lacksPart ||
+        !exported.some((n) => n in layers)
       );
     })
     .map(({ name }) => name);
@@ -215,8 +218,8 @@ async function validateScenarios(
   try {
     for (const scenario of scenarios) {
       runs = await Runs.next(runs, scenario, options, interrupted);
-      const hunted = await huntOf(runs);
-      placeOf(hunted.runs, { ...job, hunt: hunted.hunt });
+      const planned = await planSweep(runs);
+      placeOf(planned.runs, { ...job, otherTests: planned.otherTests });
     }
   } finally {
     await runs?.close();

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { packs } from '../../../scenarios/catalogue.ts';
 import { labPacks } from '../../../scenarios/labs.ts';
-import { roundsOf, type SweepRound } from '../../running/hunt.ts';
+import { roundsOf, type SweepRound } from '../../running/other-tests.ts';
 import { ungradedTests } from './ungraded-tests.ts';
 
 test('an ungraded test gets its seeds in a hundred rounds, however they are sharded', () => {

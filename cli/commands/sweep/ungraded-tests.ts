@@ -1,6 +1,6 @@
 /** Chooses the scenarios that test the parts of our labs and systems that no student writes. */
 import type { Pack } from '../../../framework/pack/pack.ts';
-import type { UngradedTest } from '../../running/hunt.ts';
+import type { UngradedTest } from '../../running/other-tests.ts';
 import type { SkippedTest } from '../../../framework/definitions/files/other-tests.ts';
 
 /** The seeds of an ungraded scenario for every hundred seeds of the sweep. */

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { optionWords } from '../../../framework/report/repro.ts';
-import type { TargetOptions } from '../../options/target-options.ts';
+import type { FixtureOptions } from '../../options/fixture-options.ts';
 import { combinationsOf, optionsOfRow, parseVariables } from './variables.ts';
 
-function rowsOf(words: readonly string[], fixed: TargetOptions = {}): string[] {
+function rowsOf(words: readonly string[], fixed: FixtureOptions = {}): string[] {
   const rows = combinationsOf(parseVariables(words, fixed), 1);
   return rows.map((values) => optionWords(optionsOfRow(fixed, values)).join(' '));
 }

@@ -1,12 +1,12 @@
 /** Reads the definition of the user's invariant that a run has violated. */
 import { existsSync } from 'node:fs';
 import { readText } from '../../../framework/common/node-read-text.ts';
-import type { TargetInfo } from '../../../framework/harness/job/job.ts';
+import type { FixtureInfo } from '../../../framework/harness/job/job.ts';
 import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import type { QuotedCode } from '../../../framework/report/page/run-parts.ts';
 
 /** Returns undefined unless the failed check is an invariant from one of the user's files. */
-export function invariantCode(info: TargetInfo, { check }: RunResult): QuotedCode | undefined {
+export function invariantCode(info: FixtureInfo, { check }: RunResult): QuotedCode | undefined {
   const { path, line } = info.invariantPlaces?.find(({ name }) => name === check) ?? {};
   if (path === undefined || line === undefined || !existsSync(path)) return undefined;
   const lines = readText(path).split(/\r\n?|\n/);

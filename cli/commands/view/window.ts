@@ -37,7 +37,7 @@ export async function runForPage(
   chosen: IntervalUs | undefined,
 ): Promise<JobReport | undefined> {
   const run = (window: IntervalUs, maxRecords: number): ReturnType<Runs['run']> =>
-    runs.run({ ...job, isPictured: true, traceWindow: { ...window, maxRecords } });
+    runs.run({ ...job, recordsViews: true, traceWindow: { ...window, maxRecords } });
   if (chosen === undefined) warnIfLong(runs, job);
   let report = await (chosen === undefined
     ? run({ fromUs: 0, untilUs: Infinity }, WINDOW_RECORDS.usual)

@@ -135,7 +135,7 @@ export function startLying<O>(
       t.count(LIES);
       adversary.onLie?.(observer, { from, to, type, honest, value: lie.value });
       const text = `lies to ${to} in ${type}: ${lie.change}`;
-      kernel.tell({ kind: 'log', node: from, incarnation, label: 'log', text });
+      kernel.addTraceRecord({ kind: 'log', node: from, incarnation, label: 'log', text });
       if (isOneWay && random.chance(1, 3)) {
         isSendingCopy = true;
         network.send(sender, to, type, honest);

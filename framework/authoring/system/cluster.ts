@@ -117,7 +117,7 @@ export class SystemCluster implements Cluster {
   private exitOf(client: string): Promise<void> {
     const { world } = this.t;
     return new Promise((resolve) => {
-      world.machine(client).whenDone(() => world.machine(TESTER).life?.wake(resolve));
+      world.machine(client).whenDone(() => world.machine(TESTER).currentIncarnation?.wake(resolve));
     });
   }
 

@@ -42,7 +42,9 @@ export function declaredCluster(
 /** Restricts a role to running nodes, because an observer remembers a holder that has crashed. */
 function whileRunning(role: Selector<Cluster>): Selector<Cluster> {
   return (t, cluster) =>
-    nodesOf(role(t, cluster) ?? []).filter((id) => t.world.machine(id).life !== undefined);
+    nodesOf(role(t, cluster) ?? []).filter(
+      (id) => t.world.machine(id).currentIncarnation !== undefined,
+    );
 }
 
 function toleranceOf(system: ResolvedSystem, params: Phases): ToleratedFaults {

@@ -45,6 +45,7 @@ import {
 import { unknownNameProblem } from '../../definitions/define/needed.ts';
 import { loadField, type LoadParams } from '../../definitions/define/follow-faults.ts';
 import { experimentFieldsOf } from './experiment-fields.ts';
+import type { GradedScenario, Grading } from '../../pack/graded-scenario.ts';
 
 /**
  * The definition of any system, with its type parameters widened. The parameters need no static
@@ -222,7 +223,7 @@ function buildScenario(
   common: ParamsSchema,
   commonDefaults: Phases,
   spec: ScenarioSpec,
-): Scenario {
+): GradedScenario {
   const params = paramsOf(shared, common, spec);
   const isMeasured = shared.figures?.some(({ scenario }) => scenario === spec.name) === true;
   const { basedOn: _, clientSide, invariants, layers, planFor, run, ...rest } = spec;
@@ -246,8 +247,9 @@ function buildScenario(
   const checks = spec.checks ?? [...(system.checks ?? []), ...system.workload.checks];
   const { advice = [] } = shared;
   const isAdvice = (text: string): boolean => advice.some((name) => text.startsWith(name));
+  const grading: Grading = { isGraded: layers === undefined && !isMeasured };
   return defineScenario<z.ZodObject, Layers, Cluster>({
-    isGraded: layers === undefined && !isMeasured,
+    ...grading,
     ...(fields as object),
     checks: checks.map(unlessEventsAreOff),
     name: spec.name,

@@ -18,6 +18,7 @@ import type { Spares } from './spares.ts';
 import type { ClusterDeclaration, FaultFamily } from '../../definitions/define/cluster.ts';
 import type { AssumptionScope } from '../../definitions/define/assumptions.ts';
 import type { TrustedDisks } from '../../definitions/define/trusted-disks.ts';
+import type { Grading } from '../../pack/graded-scenario.ts';
 
 /** The context that is passed to the code that starts a server or a client. */
 export interface NodeContext<P, L, O, E> {
@@ -93,25 +94,12 @@ export interface ClientSide<P, L, O, E, W, C> {
  * A scenario of a system. It gets the system's nodes, parameters, clients, checks and invariants,
  * and states only what differs. If it has the name of a standard scenario, it modifies that one.
  */
-export interface SystemScenario<
-  P,
-  L extends Layers,
-  O,
-  E extends SystemEvent = SystemEvent,
-> extends Partial<
-  Pick<
-    Scenario<P, L, Cluster<O>>,
-    | 'expect'
-    | 'atLeast'
-    | 'isChaos'
-    | 'once'
-    | 'maxSimMs'
-    | 'part'
-    | 'seedFactor'
-    | 'isBaseline'
-    | 'isSearched'
-  >
-> {
+export interface SystemScenario<P, L extends Layers, O, E extends SystemEvent = SystemEvent>
+  extends
+    Partial<
+      Pick<Scenario<P, L, Cluster<O>>, 'expect' | 'atLeast' | 'isChaos' | 'once' | 'maxSimMs'>
+    >,
+    Grading {
   /** The full name, such as `paxos/rivals`. */
   readonly name: string;
   /** Required, unless the scenario modifies a standard one. */
@@ -127,8 +115,6 @@ export interface SystemScenario<
    * skips such a scenario.
    */
   readonly layers?: Partial<L>;
-  /** Set this to false if a correct implementation of the contract may fail the scenario. */
-  readonly isGraded?: boolean;
   /**
    * True to add slow fsyncs, second crashes, losses before crashes and late message types to two
    * thirds of the plans, or `always` to add them to all. The scenario must then demand nothing that

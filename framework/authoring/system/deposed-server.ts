@@ -307,7 +307,7 @@ async function awaitSteps(
     stop = world.network.tap(({ from }) => {
       if (from !== server || world.disk(server).version === version) return;
       ({ version } = world.disk(server));
-      if (--left === 0) world.machine(TESTER).life?.wake(resolve);
+      if (--left === 0) world.machine(TESTER).currentIncarnation?.wake(resolve);
     }, false);
   });
   await t.inTime(limitMs, taken);

@@ -67,7 +67,7 @@ export function nthMessage(
     const stop = world.network.tap((message) => {
       if (!matches(message, filter) || --left > 0) return;
       stop();
-      world.machine(TESTER).life?.wake(() => resolve(message));
+      world.machine(TESTER).currentIncarnation?.wake(() => resolve(message));
     });
   });
 }

@@ -121,7 +121,12 @@ export class History {
     if (label !== undefined) line.label = label;
     if (dueUs !== undefined) line.dueUs = dueUs;
     this.lines.push(line);
-    this.kernel.tell({ kind: 'invocation', node: client, label: 'invoke', payload: line.input });
+    this.kernel.addTraceRecord({
+      kind: 'invocation',
+      node: client,
+      label: 'invoke',
+      payload: line.input,
+    });
     this.observer?.called(line);
     this.waits?.called(line);
     this.invariants?.called(line);
@@ -160,7 +165,7 @@ export class History {
     line.status = 'ok';
     line.output = pack(output).value;
     const { client: node } = line;
-    this.kernel.tell({ kind: 'completion', node, label: 'return', payload: line.output });
+    this.kernel.addTraceRecord({ kind: 'completion', node, label: 'return', payload: line.output });
   }
 
   /** Mixes the whole history into a digest. */

@@ -134,7 +134,7 @@ export interface ExperimentIdentity {
 export interface PlanCode {
   /** Path of the file that defines the scenario, if it is a user's scenario. */
   readonly scenarioFile?: string | undefined;
-  /** Packs that were loaded with `--pack`; see {@link TargetSpec.packs}. */
+  /** Packs that were loaded with `--pack`; see {@link FixtureSpec.packs}. */
   readonly packs?: readonly string[] | undefined;
   /** The files that export the user's own invariants. */
   readonly invariants?: readonly string[] | undefined;

@@ -34,25 +34,12 @@ export interface CourseFields {
     | undefined;
 }
 
-/** The code that a scenario accepts, and how `grade` runs and scores it. */
-export interface GradingFields {
+/** The code that a scenario accepts. */
+export interface ContractFields {
   /** The exports that a user's implementation must provide together. Default: any subset. */
   readonly contract?: ScenarioContract | undefined;
   /** If set, `--impl` is rejected for this scenario, and this string gives the reason. */
-  readonly onlyOurs?: string | undefined;
-  /** False if `grade` leaves out this scenario of a system. Default: true. */
-  readonly isGraded?: boolean | undefined;
-  /**
-   * True for a system's scenario without faults. A solution that fails it with every seed earns no
-   * points for the system. Default in `defineSystem`: true for the scenario `PREFIX/quiet`.
-   */
-  readonly isBaseline?: boolean | undefined;
-  /** True if `grade` spends most of the scenario's runs on a search for faults. Default: false. */
-  readonly isSearched?: boolean | undefined;
-  /** Multiplies the number of seeds that `grade` runs of this scenario of a system. Default: 1. */
-  readonly seedFactor?: number | undefined;
-  /** The part of a system's lab that `grade` scores this scenario in. Default: the main part. */
-  readonly part?: string | undefined;
+  readonly referenceOnlyReason?: string | undefined;
 }
 
 /** The functions that a user's implementation of a system must export together. */

@@ -16,7 +16,7 @@ import type {
   CheckFields,
   CourseFields,
   FaultLimitFields,
-  GradingFields,
+  ContractFields,
   PlanFields,
 } from './scenario-fields.ts';
 import type { Tester } from './tester.ts';
@@ -45,7 +45,7 @@ export interface ClusterInvariant<C = unknown> extends Omit<Invariant, 'check'> 
  * type that `setup` returns, usually the cluster. The other callbacks receive that value.
  */
 export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown>
-  extends CourseFields, GradingFields, CheckFields<C>, FaultLimitFields<P>, PlanFields {
+  extends CourseFields, ContractFields, CheckFields<C>, FaultLimitFields<P>, PlanFields {
   /** Unique name, such as `kv/chaos`. */
   readonly name: string;
   /** One line that says what the scenario tests. */

@@ -55,7 +55,7 @@ export function traceLayerCall({ kernel }: World, node: string, describe: () => 
   if (!kernel.isTraced) return;
   const call = describe();
   const text = layerCallText(call, valueText);
-  kernel.tell({ kind: 'log', node, label: LAYER_CALL, text, payload: copyOf(call) });
+  kernel.addTraceRecord({ kind: 'log', node, label: LAYER_CALL, text, payload: copyOf(call) });
 }
 
 /**
@@ -163,7 +163,7 @@ export function traceViewChange(
   if (items.length === 0) return;
   const texts = items.slice(0, ITEMS_IN_TEXT).map((item) => itemText(item, valueText));
   const text = texts.join(', ') + (items.length > ITEMS_IN_TEXT ? ', …' : '');
-  kernel.tell({ kind: 'log', node, label: VIEW_CHANGE, text, payload: items });
+  kernel.addTraceRecord({ kind: 'log', node, label: VIEW_CHANGE, text, payload: items });
 }
 
 const ITEMS_IN_TEXT = 3;

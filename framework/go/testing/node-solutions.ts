@@ -9,7 +9,7 @@ import { Trace } from '../../../sim/index.ts';
 import type { RunResult } from '../../definitions/judge/result.ts';
 import type { CommandOverrides } from '../../harness/run/make-plan.ts';
 import { Registry } from '../../pack/registry.ts';
-import { Target } from '../../loader/load/node-target.ts';
+import { Fixture } from '../../loader/load/node-fixture.ts';
 import { findToolchain } from '../build/node-toolchain.ts';
 import { loaders, packs, userModules } from '../../../scenarios/node-catalogue.ts';
 import { temporaryFolder } from './node-temporary.ts';
@@ -59,9 +59,9 @@ export function open(
   scenario: string,
   overrides: CommandOverrides = {},
   hasAutoFaults: boolean = false,
-): Promise<Target> {
+): Promise<Fixture> {
   const spec = { scenario, impl, overrides, hasAutoFaults };
-  return Target.open(new Registry(packs), spec, userModules, loaders);
+  return Fixture.open(new Registry(packs), spec, userModules, loaders);
 }
 
 export async function run(
@@ -70,8 +70,8 @@ export async function run(
   overrides?: CommandOverrides,
   seed: string = '1',
 ): Promise<RunResult> {
-  const target = await open(impl, scenario, overrides);
-  return (await target.run({ from: { seed }, isTraced: false })).result;
+  const fixture = await open(impl, scenario, overrides);
+  return (await fixture.run({ from: { seed }, isTraced: false })).result;
 }
 
 /** An edit that introduces a bug into the correct solution. */
@@ -103,10 +103,10 @@ export function tracedModule(): string {
 }
 
 /** Returns the explanation of a failing seed. Throws if the recording changes the run. */
-export async function explained(target: Target, seed: string = '1'): Promise<string> {
-  const plain = await target.run({ from: { seed }, isTraced: false });
+export async function explained(fixture: Fixture, seed: string = '1'): Promise<string> {
+  const plain = await fixture.run({ from: { seed }, isTraced: false });
   const recordsFrom = plain.result.events - 4000;
-  const report = await target.run({
+  const report = await fixture.run({
     from: { seed },
     isTraced: true,
     isRecorded: true,

@@ -537,7 +537,7 @@ describe.skipIf(solutions === undefined || !hasGo)(
       ['with them', 'kvraft/snapshot-recover', true],
     ])('shows the Raft log below a Go service, %s', async (_how, scenario, hasSnapshots) => {
       const target = await open(right, scenario);
-      const report = await target.run({ from: { seed: '1' }, isTraced: true, isPictured: true });
+      const report = await target.run({ from: { seed: '1' }, isTraced: true, recordsViews: true });
       const logs = report.picture!.revealed.filter(({ view }) => view === 'log');
       expect('snapshots taken' in report.result.activity).toBe(hasSnapshots);
       expect(JSON.stringify(logs)).toMatch(/\[1,"Id=\d+ Req=\{Key:k Value:c0\.0\.0 Version:0\}"\]/);

@@ -207,7 +207,7 @@ type Loaded = Pick<
  * @param watch creates the checker of Raft's invariants, for {@link inferRaftFields}
  * @param wanted the names of the factories that the scenario uses. If undefined, nothing is
  * compiled, and the result only lists the factories that the solution provides.
- * @param log see {@link TargetSpec.log}
+ * @param log see {@link FixtureSpec.log}
  * @throws UserCodeError if there is no solution at `path`, or it does not compile
  */
 export async function loadGo(

@@ -3,27 +3,27 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { loaders, packs, userModules } from '../../../scenarios/node-catalogue.ts';
-import { Target } from '../../loader/load/node-target.ts';
+import { Fixture } from '../../loader/load/node-fixture.ts';
 import { Registry } from '../../pack/registry.ts';
 import { hasGo, unlockedServer } from '../testing/node-solutions.ts';
 import { temporaryFolder } from '../testing/node-temporary.ts';
 
-function openWith(source: string): Promise<Target> {
+function openWith(source: string): Promise<Fixture> {
   const file = path.join(temporaryFolder(), 'invariants.ts');
   writeFileSync(file, source);
   const spec = { scenario: 'kv/in-memory', impl: unlockedServer, invariants: [file] };
-  return Target.open(new Registry(packs), { ...spec, overrides: {} }, userModules, loaders);
+  return Fixture.open(new Registry(packs), { ...spec, overrides: {} }, userModules, loaders);
 }
 
 describe.skipIf(!hasGo)('for a solution in Go', () => {
   test('an invariant of operations reads the fields of the requests', async () => {
-    const target = await openWith(`import { operationInvariant } from 'faultlab';
+    const fixture = await openWith(`import { operationInvariant } from 'faultlab';
       export const shown = operationInvariant('shown', ({ operation: { input, requests } }) => {
         const { method, args, reply } = requests.at(-1);
         if (method !== 'put' || reply?.err !== 'OK') return true;
         return \`the keys are \${args.key} and \${input.key}\`;
       });`);
-    const { result } = await target.run({ from: { seed: '1' }, isTraced: false });
+    const { result } = await fixture.run({ from: { seed: '1' }, isTraced: false });
     expect(result.reason).toMatch(/^the keys are (\w+) and \1;/);
   });
 
@@ -43,7 +43,7 @@ describe.skipIf(!hasGo)('for a solution in Go', () => {
       export default defineScenario({ name: 'own', description: 'x', labInvariants, setup() {} });`,
     );
     const spec = { scenario, impl: unlockedServer, overrides: {} };
-    const opening = Target.open(new Registry(packs), spec, userModules, loaders);
+    const opening = Fixture.open(new Registry(packs), spec, userModules, loaders);
     await expect(opening).rejects.toThrow(/"small" reads the state .* operationInvariant/);
   });
 });

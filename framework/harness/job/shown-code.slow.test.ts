@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { RunResult } from '../../definitions/judge/result.ts';
-import type { TargetInfo } from './job.ts';
+import type { FixtureInfo } from './job.ts';
 import { showsCode } from './shown-code.ts';
 
 const CLONE = { hasReferenceSource: true };
@@ -17,6 +17,6 @@ test.each([
   ['an installed package', {}, {}, false, false],
 ])("the reference's code after %s", (_name, info, change, unasked, asked) => {
   const result = { ...FAILURE, ...change } as RunResult;
-  expect(showsCode(info as TargetInfo, result)).toBe(unasked);
-  expect(showsCode(info as TargetInfo, result, true)).toBe(asked);
+  expect(showsCode(info as FixtureInfo, result)).toBe(unasked);
+  expect(showsCode(info as FixtureInfo, result, true)).toBe(asked);
 });

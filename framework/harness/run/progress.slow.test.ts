@@ -126,7 +126,7 @@ test('keepHealthy restarts only the healthy nodes that the script has crashed', 
     for (const id of ['b', 'c']) t.crash(id);
     t.keepHealthy(['a', 'b']);
     await t.sleep(10);
-    up = NODES.filter((id) => t.world.machine(id).life?.alive === true);
+    up = NODES.filter((id) => t.world.machine(id).currentIncarnation?.alive === true);
   });
 
   expect(up).toEqual(['a', 'b']);

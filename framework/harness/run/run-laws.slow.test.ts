@@ -187,7 +187,7 @@ describe('watching a run does not change it', () => {
     for (const options of [
       { trace },
       { metrics: new RunMetrics() },
-      { isPictured: true },
+      { recordsViews: true },
       { recordFates: true },
     ])
       expect(await observe(options)).toEqual(plain);

@@ -19,7 +19,7 @@ const IDLE_HOST: Host & HostPorts = {
   heapBytes: nothing,
   retainedBytes: nothing,
   readInput: () => '',
-  isPictured: false,
+  recordsViews: false,
   maxEvents: 0,
   maxMs: 0,
 };

@@ -6,7 +6,7 @@
 import type { Messages, Random } from '../../../sim/index.ts';
 import type { AutoFaultKind, DiskSetting } from '../../definitions/define/auto-faults.ts';
 import { logUniform } from './internal/durations.ts';
-import { nodeFaults, type NodeFault } from './internal/node-faults.ts';
+import { nodeFaults, type NodeFault } from './internal/machine-faults.ts';
 import type { Stage } from './internal/stage.ts';
 
 /** The facts about a protocol and a run from which conditions are drawn. */

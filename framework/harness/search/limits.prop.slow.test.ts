@@ -91,7 +91,7 @@ function scenarioWith(autoFaults: AutoFaults, missing: number): Scenario {
     },
     async run(t) {
       while (t.now() < RUN_MS + TICK_MS / 2) {
-        const down = NODES.filter((id) => t.world.machine(id).life?.alive !== true);
+        const down = NODES.filter((id) => t.world.machine(id).currentIncarnation?.alive !== true);
         worst.downAtOnce = Math.max(worst.downAtOnce, down.length);
         const heardMs = Math.min(...LINKS.map((link) => worst.heardMs.get(link) ?? 0));
         worst.silenceMs = Math.max(worst.silenceMs, t.now() - heardMs - LATENCY_MS);

@@ -360,7 +360,9 @@ test.for([
       await t.sleep(3);
       t.crash('a');
       await t.sleep(3);
-      const down = ['a', 'b'].filter((id) => t.world.machine(id).life?.alive !== true);
+      const down = ['a', 'b'].filter(
+        (id) => t.world.machine(id).currentIncarnation?.alive !== true,
+      );
       maxDown = Math.max(maxDown, down.length);
     },
   });

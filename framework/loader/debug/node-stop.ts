@@ -4,7 +4,7 @@
  */
 import type { Monitor } from '../../../sim/index.ts';
 import type { Job, JobReport } from '../../harness/job/job.ts';
-import type { Target } from '../load/node-target.ts';
+import type { Fixture } from '../load/node-fixture.ts';
 import { UserScripts, type Statement } from './node-user-scripts.ts';
 
 /** An event in which a node runs. */
@@ -34,7 +34,7 @@ export interface StopQuery {
  * @param onFound called with each candidate before it runs, in case the run never ends
  */
 export async function findStop(
-  target: Target,
+  fixture: Fixture,
   job: Job,
   { matches, take, throwsIn }: StopQuery,
   onFound: (stop: Stop) => void = () => {},
@@ -62,7 +62,7 @@ export async function findStop(
     scripts.setPauseOnExceptions(isWanted && event === throwsIn);
   };
   try {
-    await runMonitored(target, job, monitor);
+    await runMonitored(fixture, job, monitor);
     return stop;
   } finally {
     scripts.disconnect();
@@ -74,7 +74,7 @@ export async function findStop(
  * @param attach called just before the stop's event. It must block until a debugger is attached.
  */
 export async function runToStop(
-  target: Target,
+  fixture: Fixture,
   job: Job,
   stop: Stop,
   attach: () => void,
@@ -96,13 +96,13 @@ export async function runToStop(
     else scripts.setPauseOnExceptions(true);
   };
   try {
-    return await runMonitored(target, job, monitor);
+    return await runMonitored(fixture, job, monitor);
   } finally {
     scripts?.disconnect();
   }
 }
 
-function runMonitored(target: Target, job: Job, monitor: Monitor): Promise<JobReport> {
+function runMonitored(fixture: Fixture, job: Job, monitor: Monitor): Promise<JobReport> {
   const judging = (): void => monitor({ id: '', incarnation: 0 }, 0, 0);
-  return target.run({ ...job, isTraced: false }, { planned() {}, monitor, judging });
+  return fixture.run({ ...job, isTraced: false }, { planned() {}, monitor, judging });
 }

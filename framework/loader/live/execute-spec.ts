@@ -112,7 +112,7 @@ function registeredCode(registry: Registry, spec: RunSpec, platform: Platform): 
       const report = await runJob(
         { scenario, implementation },
         plan,
-        { isTraced: isSeen, isPictured: isSeen },
+        { isTraced: isSeen, recordsViews: isSeen },
         platform,
       );
       if (bug === undefined) return report;

@@ -37,8 +37,8 @@ export function packForExports(
   stories: Pack['stories'] = [],
 ): Pack {
   const scenarios = [...pack.scenarios, ...stories.map(({ scenario }) => scenario)].filter(
-    ({ layers, onlyOurs, contract }) =>
-      onlyOurs === undefined &&
+    ({ layers, referenceOnlyReason, contract }) =>
+      referenceOnlyReason === undefined &&
       contract?.isVariant !== true &&
       exported.some((name) => name in layers),
   );
@@ -59,7 +59,7 @@ export function packForExports(
     labParts,
     scenarios,
     stories,
-    specimens: [],
+    bugs: [],
     views: fitting,
   } as Pack;
 }

@@ -1,6 +1,6 @@
 /** Describes the code under test before a scenario is chosen for it. */
 import { inspectFolder } from '../user-code/layer-files.ts';
-import { loadImplementation } from './node-load-target.ts';
+import { loadImplementation } from './node-load-fixture.ts';
 import { isFolder, readFolder } from '../user-code/node-source-folder.ts';
 import { userFile, type CodeLoader, type UserModules } from '../user-code/node-user-code.ts';
 import { fileInspector } from '../user-code/node-user-folder.ts';

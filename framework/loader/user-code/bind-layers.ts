@@ -28,9 +28,9 @@ export function bindLayers(
   registry?: Registry,
   replaced: readonly string[] = [],
 ): BoundCode {
-  if (scenario.onlyOurs !== undefined) {
+  if (scenario.referenceOnlyReason !== undefined) {
     throw new UserCodeError(
-      `${code.name}: ${scenario.name} does not support --impl: ${scenario.onlyOurs}`,
+      `${code.name}: ${scenario.name} does not support --impl: ${scenario.referenceOnlyReason}`,
     );
   }
   const open = Object.entries(scenario.layers).filter(([name]) => !replaced.includes(name));

@@ -21,7 +21,7 @@ export function scenarioOf(code: UserCode, wanted?: string): Scenario {
   const main = exported['default'] as Partial<Pack> | undefined;
   const all = [main, ...Object.values(exported)].filter(isScenario);
   const named = all.find(({ name }) => name === wanted);
-  if (named === undefined && Array.isArray(main?.specimens)) {
+  if (named === undefined && Array.isArray(main?.bugs)) {
     const [{ name } = { name: 'NAME' }] = main.scenarios ?? [];
     throw new UserCodeError(
       `${path} exports a pack, not a single scenario. Name a scenario and load the pack: ` +

@@ -15,7 +15,7 @@ export interface CodeLoader {
   takes(path: string): boolean;
   /**
    * @param wanted the layers that will be used; if omitted, the code is only inspected
-   * @param log see {@link TargetSpec.log}
+   * @param log see {@link FixtureSpec.log}
    * @throws UserCodeError if the code cannot be loaded
    */
   load(path: string, wanted?: readonly string[], log?: string | true): Promise<UserCode>;

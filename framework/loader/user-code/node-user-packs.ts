@@ -30,7 +30,7 @@ async function load(name: string, modules: UserModules): Promise<UserPack> {
   const code = await loadUserCode(existsSync(name) ? name : (packageEntry(name) ?? name), modules);
   code.watchVariables?.();
   const { default: pack } = code.load() as { default?: Partial<Pack> };
-  if (typeof pack?.name !== 'string' || !Array.isArray(pack.specimens)) {
+  if (typeof pack?.name !== 'string' || !Array.isArray(pack.bugs)) {
     throw new UserCodeError(
       `${name}: expected a default export made by definePack or defineSystem` +
         invariantsAdvice(name, code.load()),

@@ -7,7 +7,7 @@ import { Registry } from '../../pack/registry.ts';
 import { userModules } from '../../../scenarios/node-catalogue.ts';
 import { packageFile } from '../../common/node-package-file.ts';
 import { loadUserCode, type UserCode } from './node-user-code.ts';
-import { Target } from '../load/node-target.ts';
+import { Fixture } from '../load/node-fixture.ts';
 
 const registry = new Registry(packs);
 
@@ -22,8 +22,8 @@ function fileOf(name: string, text: string): string {
 }
 const load = (name: string, text: string): Promise<UserCode> =>
   loadUserCode(fileOf(name, text), userModules);
-const open = (impl: string, scenario = 'kv/reliable-put'): Promise<Target> =>
-  Target.open(registry, { scenario, impl, overrides: {} }, userModules);
+const open = (impl: string, scenario = 'kv/reliable-put'): Promise<Fixture> =>
+  Fixture.open(registry, { scenario, impl, overrides: {} }, userModules);
 
 test.each([
   [`import fs from 'node:fs';\nexport const a = fs;`, /cannot import "node:fs"[^]*user\.ts:1:15/],
@@ -46,8 +46,8 @@ test("an import of an example by its real path is a use of Faultlab's code", asy
 test('code that only mentions Node.js keeps its digest', async () => {
   const digestOf = async (name: string, more: string): Promise<string> => {
     const text = `export { makeKvServer } from 'faultlab/kvsrv';\n${more}`;
-    const target = await open(fileOf(name, text), 'kv/chaos');
-    return (await target.run({ from: { seed: '1' }, isTraced: false })).result.digest;
+    const fixture = await open(fileOf(name, text), 'kv/chaos');
+    return (await fixture.run({ from: { seed: '1' }, isTraced: false })).result.digest;
   };
 
   const mentions = 'export const debug = [process.env.DEBUG, new Date(0), globalThis.none];';
@@ -103,7 +103,7 @@ describe('code that is rejected before the first run', () => {
 
   test('a file for a scenario that does not support --impl, with the reason', async () => {
     const impl = packageFile('examples/mapreduce-async.ts');
-    const opening = Target.open(
+    const opening = Fixture.open(
       registry,
       { scenario: 'mapreduce/cluster-sort', impl, overrides: {} },
       userModules,
@@ -116,7 +116,7 @@ describe('code that is rejected before the first run', () => {
 
   test('a module that is not a scenario', async () => {
     const scenario = fileOf('my.scenario.ts', `export default { hello: 1 };`);
-    const opening = Target.open(registry, { scenario, overrides: {} }, userModules);
+    const opening = Fixture.open(registry, { scenario, overrides: {} }, userModules);
 
     await expect(opening).rejects.toThrow(/expected a default export made by defineScenario/);
   });
@@ -126,7 +126,7 @@ describe('code that is rejected before the first run', () => {
       const checks = [{ name: 'a', check() {} }];
       export default defineScenario({ name: 'own', description: 'none', setup() {}, checks });`;
     const scenario = fileOf('parts.scenario.ts', text);
-    const opening = Target.open(registry, { scenario, overrides: {} }, userModules);
+    const opening = Fixture.open(registry, { scenario, overrides: {} }, userModules);
 
     await expect(opening).rejects.toThrow('parts.scenario.ts: checks[0]: "judge" is missing');
     await expect(opening).rejects.toMatchObject({ name: 'UserCodeError' });
@@ -156,11 +156,11 @@ describe('the identity of user code', () => {
     expect(after.hash).not.toBe(before.hash);
   });
 
-  test('a loaded target reports the version and the hash of the code', async () => {
-    const target = await open(packageFile('examples/kv-async.ts'));
+  test('a loaded fixture reports the version and the hash of the code', async () => {
+    const fixture = await open(packageFile('examples/kv-async.ts'));
 
-    expect(target.info.codeHash).toMatch(/^\d+\.\d+\.\d+-[0-9a-f]{12}$/);
-    expect(target.info.name).toBe('kv/reliable-put');
+    expect(fixture.info.codeHash).toMatch(/^\d+\.\d+\.\d+-[0-9a-f]{12}$/);
+    expect(fixture.info.name).toBe('kv/reliable-put');
   });
 });
 
@@ -205,8 +205,8 @@ describe('a run with user code', () => {
     ];
     const runWith = async (overrides: object): Promise<string | undefined> => {
       const spec = { scenario: 'kv/in-memory', impl: fileOf('e.ts', FORGETFUL), overrides };
-      const target = await Target.open(registry, spec, userModules);
-      return (await target.run({ from: { seed: '1' }, isTraced: false })).result.check;
+      const fixture = await Fixture.open(registry, spec, userModules);
+      return (await fixture.run({ from: { seed: '1' }, isTraced: false })).result.check;
     };
 
     expect(await runWith({ faults: [] })).toBeUndefined();
@@ -214,9 +214,9 @@ describe('a run with user code', () => {
   });
 
   test('module state is not shared between nodes or runs', async () => {
-    const target = await open(fileOf('f.ts', FORGETFUL));
+    const fixture = await open(fileOf('f.ts', FORGETFUL));
     const job = { from: { seed: '1' }, isTraced: false };
-    const runs = [await target.run(job), await target.run(job)];
+    const runs = [await fixture.run(job), await fixture.run(job)];
 
     expect(runs.map(({ result }) => result.verdict)).toEqual(['pass', 'pass']);
     expect(runs[0]?.result.digest).toBe(runs[1]?.result.digest);
@@ -229,8 +229,8 @@ describe('a run with user code', () => {
         get: (_args: Args) => ({ value: '', version: 0, err: 'ErrNoKey' }),
         put: (args: Args) => { throw new TypeError('no ' + args.key); },
       } });`;
-    const target = await open(fileOf('g.ts', text));
-    const { result } = await target.run({ from: { seed: '1' }, isTraced: false });
+    const fixture = await open(fileOf('g.ts', text));
+    const { result } = await fixture.run({ from: { seed: '1' }, isTraced: false });
 
     expect(result).toMatchObject({ verdict: 'crash', check: 'uncaught error' });
     expect(result.reason).toBe('TypeError: no k');

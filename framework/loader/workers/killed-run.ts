@@ -1,6 +1,6 @@
 import { formatUs, Trace } from '../../../sim/index.ts';
 import { signatureOf, type Finding, type KnownFailure } from '../../definitions/define/verdict.ts';
-import type { JobReport, Killed, TargetInfo } from '../../harness/job/job.ts';
+import type { JobReport, Killed, FixtureInfo } from '../../harness/job/job.ts';
 import { shortenMiddle } from '../../common/shorten.ts';
 
 /** The last event that entered the code under test. */
@@ -63,7 +63,7 @@ export function outOfTimeFinding(
  * the history, trace and digest were lost with the worker.
  */
 export function killedRun(
-  info: Pick<TargetInfo, 'name' | 'expect'>,
+  info: Pick<FixtureInfo, 'name' | 'expect'>,
   seed: string,
   killed: Killed,
 ): JobReport {

@@ -1,7 +1,7 @@
-import type { Job, JobReport, TargetSpec } from '../../harness/job/job.ts';
+import type { Job, JobReport, FixtureSpec } from '../../harness/job/job.ts';
 import type { CatalogueModule } from './node-worker.ts';
 import { Registry } from '../../pack/registry.ts';
-import { Target } from '../load/node-target.ts';
+import { Fixture } from '../load/node-fixture.ts';
 
 /**
  * A request to the child process that runs one job on its main thread. `verify` uses the child to
@@ -10,7 +10,7 @@ import { Target } from '../load/node-target.ts';
  */
 export interface AloneOrder {
   readonly catalogue: string;
-  readonly spec: TargetSpec;
+  readonly spec: FixtureSpec;
   readonly job: Job;
 }
 
@@ -22,8 +22,8 @@ async function handleRequest({ catalogue, spec, job }: AloneOrder): Promise<Alon
   try {
     const { catalogueFor } = (await import(catalogue)) as CatalogueModule;
     const { packs, userModules, loaders } = await catalogueFor(spec);
-    const target = await Target.open(new Registry(packs), spec, userModules, loaders);
-    return { report: await target.run(job) };
+    const fixture = await Fixture.open(new Registry(packs), spec, userModules, loaders);
+    return { report: await fixture.run(job) };
   } catch (error) {
     return { error: error instanceof Error ? (error.stack ?? error.message) : String(error) };
   }

@@ -1,16 +1,16 @@
 import type { Plan } from '../../definitions/define/plan.ts';
 import type { RunResult } from '../../definitions/judge/result.ts';
-import type { Job, JobReport, TargetInfo, TargetSpec } from '../../harness/job/job.ts';
+import type { Job, JobReport, FixtureInfo, FixtureSpec } from '../../harness/job/job.ts';
 import type { CodeInfo } from '../user-code/code-info.ts';
 
 /** A request from the main thread to a worker. */
 export type Order =
   | {
       readonly kind: 'open';
-      readonly spec: TargetSpec;
+      readonly spec: FixtureSpec;
       /** Identifies the pool. A worker bundles the user's files once per pool and edit. */
       readonly pool: number;
-      /** True if the worker will return to this target, and so should keep it open. */
+      /** True if the worker will return to this fixture, and so should keep it open. */
       readonly isKept: boolean;
     }
   /** Loads the code under test without a scenario. */
@@ -28,7 +28,7 @@ export type Order =
  * may come before that reply.
  */
 export type Answer =
-  | { readonly kind: 'opened'; readonly info: TargetInfo }
+  | { readonly kind: 'opened'; readonly info: FixtureInfo }
   | { readonly kind: 'inspected'; readonly code: CodeInfo }
   | { readonly kind: 'returned'; readonly output: unknown }
   /** The plan that is about to run. It is sent early in case the worker dies during the run. */

@@ -1,15 +1,15 @@
-import type { Job, TargetSpec } from '../../harness/job/job.ts';
+import type { Job, FixtureSpec } from '../../harness/job/job.ts';
 import { parentPort, workerData } from 'node:worker_threads';
 import { describeThrown } from '../../../sim/index.ts';
 import type { Pack } from '../../pack/pack.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
 import type { RunResult } from '../../definitions/judge/result.ts';
 import { Registry } from '../../pack/registry.ts';
-import { Target } from '../load/node-target.ts';
+import { Fixture } from '../load/node-fixture.ts';
 import { limitGarbage } from '../../harness/run/node-heap.ts';
 import { propertyValue } from '../../common/introspection.ts';
 import { inspectCode } from '../load/node-inspect.ts';
-import type { LoadSpec, PacksOfFile } from '../load/node-load-target.ts';
+import type { LoadSpec, PacksOfFile } from '../load/node-load-fixture.ts';
 import type { Answer, Order, ErrorDetails, Envelope, InputsNotice } from './node-protocol.ts';
 import type { CodeLoader, UserModules } from '../user-code/node-user-code.ts';
 import { UserCodeError } from '../../common/user-code-error.ts';
@@ -37,9 +37,9 @@ export interface Catalogue {
 
 /**
  * Loads the packs that can be run, and the modules that user code may import.
- * @param spec the function may load only the packs that this target needs, and none without it
+ * @param spec the function may load only the packs that this fixture needs, and none without it
  */
-export type CatalogueFor = (spec?: TargetSpec | LoadSpec) => Promise<Catalogue>;
+export type CatalogueFor = (spec?: FixtureSpec | LoadSpec) => Promise<Catalogue>;
 
 /** The exports of the module at {@link WorkerData.catalogue}. */
 export interface CatalogueModule {
@@ -54,7 +54,7 @@ const watchdog = new WatchdogWriter(memory);
 // Record long stack traces, because ten or more simulator frames may come before the first frame of
 // the code under test.
 Error.stackTraceLimit = 50;
-let target: Target | undefined;
+let fixture: Fixture | undefined;
 let registry: Registry | undefined;
 
 /** Returns a registry of `packs`. Reuses the previous one, because validating packs is slow. */
@@ -68,25 +68,25 @@ function registryOf(packs: readonly Pack[]): Registry {
 }
 
 /** The code that this worker has loaded for its current pool since the last edit. */
-let cache: { pool: number; bundles: BundleCache; targets: Map<string, Target> } | undefined;
+let cache: { pool: number; bundles: BundleCache; fixtures: Map<string, Fixture> } | undefined;
 
-async function openTarget({
+async function openFixture({
   spec,
   pool,
   isKept,
-}: Extract<Order, { kind: 'open' }>): Promise<Target> {
-  if (cache?.pool !== pool) cache = { pool, bundles: new BundleCache(), targets: new Map() };
-  const { bundles, targets } = cache;
+}: Extract<Order, { kind: 'open' }>): Promise<Fixture> {
+  if (cache?.pool !== pool) cache = { pool, bundles: new BundleCache(), fixtures: new Map() };
+  const { bundles, fixtures } = cache;
   const key = JSON.stringify(spec);
-  const kept = targets.get(key);
+  const kept = fixtures.get(key);
   if (kept !== undefined) return kept;
   const { catalogueFor } = (await import(catalogue)) as CatalogueModule;
   const { packs, userModules, loaders, packsOfFile } = await catalogueFor(spec);
   watchdog.loading();
   const opened = await withBundleCache(bundles, () =>
-    Target.open(registryOf(packs), spec, userModules, loaders, packsOfFile),
+    Fixture.open(registryOf(packs), spec, userModules, loaders, packsOfFile),
   );
-  if (isKept) targets.set(key, opened);
+  if (isKept) fixtures.set(key, opened);
   return opened;
 }
 
@@ -116,8 +116,8 @@ const check = (plan: Plan): void =>
 async function handleRequest(order: Order): Promise<Answer> {
   try {
     if (order.kind === 'open') {
-      target = await openTarget(order);
-      return { kind: 'opened', info: target.info };
+      fixture = await openFixture(order);
+      return { kind: 'opened', info: fixture.info };
     }
     if (order.kind === 'inspect') {
       const { catalogueFor } = (await import(catalogue)) as CatalogueModule;
@@ -132,8 +132,8 @@ async function handleRequest(order: Order): Promise<Answer> {
       const { handleCall } = (await import(catalogue)) as CatalogueModule;
       return { kind: 'returned', output: await handleCall!(order.input, watchdog) };
     }
-    if (target === undefined)
-      throw new Error('the worker was asked to run before a target was opened');
+    if (fixture === undefined)
+      throw new Error('the worker was asked to run before a fixture was opened');
     const { monitor, judging } = watchdog;
     if (order.kind === 'seeds') {
       limitGarbage();
@@ -141,7 +141,7 @@ async function handleRequest(order: Order): Promise<Answer> {
       for (const [index, seed] of order.seeds.entries()) {
         watchdog.startSeed(index);
         const job: Job = { from: { seed }, isTraced: false };
-        results.push((await target.run(job, { planned: check, monitor, judging })).result);
+        results.push((await fixture.run(job, { planned: check, monitor, judging })).result);
       }
       return { kind: 'results', results };
     }
@@ -149,7 +149,7 @@ async function handleRequest(order: Order): Promise<Answer> {
       requirePlainData(plan, () =>
         parentPort?.postMessage({ kind: 'planned', plan: withUnstored(plan) }),
       );
-    const { plan, ...report } = await target.run(order.job, { planned, monitor, judging });
+    const { plan, ...report } = await fixture.run(order.job, { planned, monitor, judging });
     const { faultlab, params, faults, invariant } = plan;
     const settled = { faultlab, params, faults, ...(invariant && { invariant }) };
     return { kind: 'done', report, settled };

@@ -5,7 +5,7 @@ import type { RunResult } from '../../definitions/judge/result.ts';
 import { shortenMiddle } from '../../common/shorten.ts';
 import { Chunks } from './internal/chunks.ts';
 import { inOrder } from './in-order.ts';
-import type { Job, JobReport, Killed, TargetInfo, TargetSpec } from '../../harness/job/job.ts';
+import type { Job, JobReport, Killed, FixtureInfo, FixtureSpec } from '../../harness/job/job.ts';
 import { killedRun, type LastSeen } from './killed-run.ts';
 import { availableCores } from './node-cores.ts';
 import { rampUp } from './node-ramp.ts';
@@ -15,7 +15,7 @@ import { inOwnSources } from './node-own-sources.ts';
 import { inProgramSources } from './internal/node-program-sources.ts';
 import type { Order } from './node-protocol.ts';
 import { Thread, WorkerError, WorkersClosed, type KilledReply, type Reply } from './node-thread.ts';
-import { isPath, loadImplementation } from '../load/node-load-target.ts';
+import { isPath, loadImplementation } from '../load/node-load-fixture.ts';
 import type { CatalogueModule } from './node-worker.ts';
 import type { CodeInfo } from '../user-code/code-info.ts';
 
@@ -41,25 +41,25 @@ export interface WorkersOptions extends Omit<Limits, 'onSlowRun'> {
   readonly count?: WorkerCount | undefined;
 }
 
-/** Describes a list of seeds further. `Target` is the caller's description of another target. */
-export interface SeedsOptions<Target = TargetSpec> {
+/** Describes a list of seeds further. `Fixture` is the caller's description of another fixture. */
+export interface SeedsOptions<Fixture = FixtureSpec> {
   /** The number of seeds. Without it, a pool of `auto` workers does not grow. */
   readonly count?: number;
   /** The `performance.now()` time at which the list ends early. */
   readonly untilMs?: number;
-  /** Completes a result before it is yielded. `run` runs another target in the same worker. */
+  /** Completes a result before it is yielded. `run` runs another fixture in the same worker. */
   readonly followUp?: (
     result: RunResult,
-    run: (target: Target, seed: string) => Promise<RunResult>,
+    run: (fixture: Fixture, seed: string) => Promise<RunResult>,
   ) => Promise<RunResult>;
 }
 
-interface OpenTarget {
-  readonly spec: TargetSpec;
-  readonly info: TargetInfo;
+interface OpenFixture {
+  readonly spec: FixtureSpec;
+  readonly info: FixtureInfo;
 }
 
-interface InterruptedRun extends OpenTarget, RunProgress {
+interface InterruptedRun extends OpenFixture, RunProgress {
   /** Undefined unless the run is one of a list of seeds. */
   readonly seed: string | undefined;
 }
@@ -90,18 +90,18 @@ export class Workers {
   private readonly pool = pools++;
   private readonly options: WorkersOptions;
   private readonly threads: (Thread | undefined)[];
-  /** The target of {@link open}. */
-  private opened: OpenTarget | undefined;
-  /** The target that each thread has opened last. */
-  private readonly current: (OpenTarget | undefined)[] = [];
+  /** The fixture of {@link open}. */
+  private opened: OpenFixture | undefined;
+  /** The fixture that each thread has opened last. */
+  private readonly current: (OpenFixture | undefined)[] = [];
   private isClosed: boolean;
   /** Paths of all user code that these workers have loaded. */
   private readonly loaded = new Set<string>();
   private readonly abort = (): void => {
     this.interruptedRuns = this.threads.flatMap((thread, at) => {
-      const target = this.current[at];
-      if (thread?.isBusy !== true || target === undefined) return [];
-      return { ...target, ...this.progressAt(at), seed: thread.runningSeed };
+      const fixture = this.current[at];
+      if (thread?.isBusy !== true || fixture === undefined) return [];
+      return { ...fixture, ...this.progressAt(at), seed: thread.runningSeed };
     });
     void this.close();
   };
@@ -119,12 +119,12 @@ export class Workers {
   }
 
   /**
-   * Opens a target in all workers. It may be called again for another target, because a warm worker
+   * Opens a fixture in all workers. It may be called again for another fixture, because a warm worker
    * runs the official tests three times as fast as a new one.
-   * @throws WorkerError if the target cannot be opened, which also closes the workers
+   * @throws WorkerError if the fixture cannot be opened, which also closes the workers
    * @throws WorkersClosed
    */
-  async open(spec: TargetSpec): Promise<TargetInfo> {
+  async open(spec: FixtureSpec): Promise<FixtureInfo> {
     for (const file of filesOf(spec)) this.loaded.add(resolve(file));
     const active = this.threads.slice(0, this.activeCount());
     const all = await Promise.allSettled(active.map((_, at) => this.openAt(at, spec, false)));
@@ -166,7 +166,7 @@ export class Workers {
    * @throws WorkerError if the job cannot be run
    */
   async run(job: Job): Promise<JobReport | undefined> {
-    const answer = await this.askTarget(0, this.opened!.spec, { kind: 'run', job }).catch(
+    const answer = await this.askFixture(0, this.opened!.spec, { kind: 'run', job }).catch(
       undefinedIfClosed,
     );
     if (answer === undefined) return undefined;
@@ -247,7 +247,7 @@ export class Workers {
   ): Promise<SeedsDone> {
     const done = await this.runSeeds(at, this.opened!.spec, seeds);
     if (followUp === undefined) return done;
-    const run = async (spec: TargetSpec, seed: string): Promise<RunResult> => {
+    const run = async (spec: FixtureSpec, seed: string): Promise<RunResult> => {
       const { results, error } = await this.runSeeds(at, spec, [seed]);
       if (error !== undefined) throw error;
       return results[0]!;
@@ -263,13 +263,13 @@ export class Workers {
    */
   private async runSeeds(
     at: number,
-    spec: TargetSpec,
+    spec: FixtureSpec,
     seeds: readonly string[],
   ): Promise<SeedsDone> {
     const [seed = ''] = seeds;
     let failure: KilledReply | WorkerError;
     try {
-      const answer = await this.askTarget(at, spec, { kind: 'seeds', seeds });
+      const answer = await this.askFixture(at, spec, { kind: 'seeds', seeds });
       if (answer.kind !== 'killed') {
         return { results: expected(answer, 'results').results.map(withOwnSources).map(shortened) };
       }
@@ -302,15 +302,15 @@ export class Workers {
     return { ...(await this.killed(at, again.seed, killed)).result, note };
   }
 
-  private async openAt(at: number, spec: TargetSpec, isKept: boolean): Promise<TargetInfo> {
+  private async openAt(at: number, spec: FixtureSpec, isKept: boolean): Promise<FixtureInfo> {
     const order: Order = { kind: 'open', spec, pool: this.pool, isKept };
     const { info } = expected(await this.load(at, order, suspectFileOf(spec)), 'opened');
     this.current[at] = { spec, info };
     return info;
   }
 
-  /** Sends a request for a target, which the worker first opens if necessary. */
-  private async askTarget(at: number, spec: TargetSpec, order: Order): Promise<Reply> {
+  /** Sends a request for a fixture, which the worker first opens if necessary. */
+  private async askFixture(at: number, spec: FixtureSpec, order: Order): Promise<Reply> {
     const isOpen = this.threads[at]?.isDead === false && this.current[at]?.spec === spec;
     if (!isOpen) await this.openAt(at, spec, true);
     return await this.ask(at, order);
@@ -432,12 +432,12 @@ function undefinedIfClosed(error: unknown): undefined {
 }
 
 /** Returns the user's file that most likely caused a hang. */
-function suspectFileOf({ impl, packs = [], invariants = [] }: TargetSpec): string | undefined {
+function suspectFileOf({ impl, packs = [], invariants = [] }: FixtureSpec): string | undefined {
   return impl ?? packs[0] ?? invariants[0];
 }
 
-/** Returns all user files that a target consists of. */
-function filesOf({ scenario, impl, packs = [], invariants = [] }: TargetSpec): readonly string[] {
+/** Returns all user files that a fixture consists of. */
+function filesOf({ scenario, impl, packs = [], invariants = [] }: FixtureSpec): readonly string[] {
   return [
     ...packs,
     ...invariants,

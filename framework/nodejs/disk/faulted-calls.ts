@@ -36,8 +36,14 @@ export function noteFaultedCall(outcome: string): void {
   const { kernel } = owner.world;
   if (!kernel.isTraced) return;
   const caller = [callSites(), ...starters].map(callerText).find((text) => text !== '') ?? '';
-  const { id: node, incarnation } = owner.life;
-  kernel.tell({ kind: 'log', node, incarnation, label: FAULTED_CALL, text: outcome + caller });
+  const { id: node, incarnation } = owner.incarnation;
+  kernel.addTraceRecord({
+    kind: 'log',
+    node,
+    incarnation,
+    label: FAULTED_CALL,
+    text: outcome + caller,
+  });
 }
 
 /** Names the innermost caller. If that is in a package, also names the program's own line. */

@@ -72,7 +72,7 @@ export class FileSystem {
     this.cwd = owner.launch?.cwd ?? APP_FOLDER;
     this.givenDirectories = [`${this.cwd}/`, '/tmp/', '/home/node/', '/var/lib/'];
     this.inodes = Inodes.of(this.store);
-    fileBuffers.set(owner.life, this);
+    fileBuffers.set(owner.incarnation, this);
   }
 
   private get disk(): Disk {
@@ -80,7 +80,7 @@ export class FileSystem {
   }
 
   private get store(): ReturnType<SimulatedProcess['world']['disk']> {
-    return this.owner.world.disk(this.owner.life.id);
+    return this.owner.world.disk(this.owner.incarnation.id);
   }
 
   kindOf(path: string): Kind | undefined {
@@ -153,7 +153,7 @@ export class FileSystem {
     this.install(posix.dirname(path));
     const name = content === undefined ? asPrefix(path) : path;
     const stored = content === undefined ? '' : new Uint8Array(content);
-    this.store.writeBack(name, stored, this.owner.life.id);
+    this.store.writeBack(name, stored, this.owner.incarnation.id);
     this.inodes.create(path, this.owner.nowMs);
   }
 
@@ -206,7 +206,8 @@ export class FileSystem {
   /** Passes the changes in memory to the disk. It works outside of the node's events too. */
   handOver(): void {
     const { store, owner } = this;
-    for (const [path, { content }] of this.overwritten) store.cache(path, content, owner.life.id);
+    for (const [path, { content }] of this.overwritten)
+      store.cache(path, content, owner.incarnation.id);
     this.overwritten.clear();
   }
 
@@ -278,7 +279,7 @@ export class FileSystem {
         moved++;
       }
     } catch (error) {
-      const { id } = this.owner.life;
+      const { id } = this.owner.incarnation;
       for (const name of names.slice(0, moved)) this.noteMove(targetOf(name), name);
       for (const name of names)
         if (!files.has(name) && files.has(targetOf(name))) store.moveBack(targetOf(name), name, id);
@@ -325,7 +326,7 @@ export class FileSystem {
 
   /** Like {@link sync}, but returns when the data is durable. Even a clean file can fail. */
   syncNow(path: string): void {
-    const { env, life, world } = this.owner;
+    const { env, incarnation: life, world } = this.owner;
     const { store } = this;
     env.point('fsync');
     const { names, finish } = this.prepareSync(path);

@@ -15,7 +15,7 @@ const HOME = '/home/node';
 export const os: object = simulateModule('os', host, {
   EOL: '\n',
   devNull: '/dev/null',
-  hostname: () => currentProcess().life.id,
+  hostname: () => currentProcess().incarnation.id,
   platform: () => 'linux',
   type: () => 'Linux',
   release: () => '6.0.0',
@@ -36,7 +36,7 @@ export const os: object = simulateModule('os', host, {
   getPriority: () => 0,
   uptime: () => currentProcess().monotonicMs / 1000,
   networkInterfaces() {
-    const { world, life } = currentProcess();
+    const { world, incarnation: life } = currentProcess();
     const eth0 = networkInterface(addressOf(world, life.id), 16);
     return { lo: networkInterface('127.0.0.1', 8), eth0 };
   },

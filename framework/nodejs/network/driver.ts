@@ -27,7 +27,7 @@ export class Driver {
   }
 
   private get receivers(): Set<Receiver> {
-    const { world, life } = this.nic.owner;
+    const { world, incarnation: life } = this.nic.owner;
     return (world.network.endpoint(life.id)!.orphans ??= new Set());
   }
 
@@ -69,7 +69,7 @@ export class Driver {
 
   send(to: Route, type: string, packet: object): void {
     const { nic } = this;
-    const { world, life } = nic.owner;
+    const { world, incarnation: life } = nic.owner;
     if (!this.isOrphaned) nic.send(to, type, packet);
     else if (!to.isLocal) world.network.send(life, to.node, nic.register(type), packet);
   }

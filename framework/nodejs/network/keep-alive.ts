@@ -55,7 +55,7 @@ export class KeepAlive {
 
   private probeAfter(ms: number, unanswered: number): void {
     const { watched } = this;
-    const { life, loop, world } = this.owner;
+    const { incarnation: life, loop, world } = this.owner;
     const at = world.kernel.stepNow + life.clock.rate().toTrueUs(Math.ceil(1000 * ms));
     this.timer = world.kernel.schedule('timer', life, at, () => {
       this.timer = undefined;

@@ -38,10 +38,10 @@ export class TcpStack implements ConnectionHost {
       this.listeners.clear();
       for (const connection of this.connections.values()) connection.close();
       owner.loop.flush();
-      if (owner.life.alive) this.orphan();
+      if (owner.incarnation.alive) this.orphan();
     });
     // A process that is killed runs no closers.
-    owner.life.crashListeners.add({
+    owner.incarnation.crashListeners.add({
       ownerDied: ({ ending }) => void (ending === 'exit' && this.orphan()),
     });
   }

@@ -105,7 +105,7 @@ export function inSomeProcess<T>(evaluate: () => T): T {
     return evaluate();
   } catch (error) {
     // `process.exit` unwinds the stack with a signal, which says nothing to the user.
-    throw inert.world.machine(inert.life.id).ownExit ?? error;
+    throw inert.world.machine(inert.incarnation.id).ownExit ?? error;
   } finally {
     isEvaluating = false;
   }

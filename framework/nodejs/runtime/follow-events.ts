@@ -6,7 +6,7 @@ import type { SimulatedProcess } from './simulated-process.ts';
  * includes the events that `env` starts without going through the event loop.
  */
 export function followEvents(
-  { life, world }: SimulatedProcess,
+  { incarnation: life, world }: SimulatedProcess,
   before: () => void,
   after: () => void,
 ): void {

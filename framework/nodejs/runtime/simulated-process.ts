@@ -13,7 +13,7 @@ import type { NodeRun, RunningNode } from '../running-node.ts';
 import { EventLoop, type LoopOwner } from './event-loop.ts';
 
 /** One incarnation of a node, as the simulator represents it. */
-export type Incarnation = NonNullable<Machine['life']>;
+export type Incarnation = NonNullable<Machine['currentIncarnation']>;
 
 /** The settings and callbacks of a process that runs an entry file, as opposed to a library. */
 export interface Launch {
@@ -54,7 +54,7 @@ const CLOCK_READ_US = 10;
 export class SimulatedProcess implements LoopOwner {
   readonly run: NodeRun;
   readonly world: World;
-  readonly life: Incarnation;
+  readonly incarnation: Incarnation;
   readonly loop: EventLoop;
   /** The base of the `process` object, on which the code listens for `exit` and other events. */
   readonly events: EventEmitter & { exitCode?: number | string } = new EventEmitter();
@@ -88,7 +88,7 @@ export class SimulatedProcess implements LoopOwner {
     this.nodeEnv = env;
     this.run = run;
     this.world = run.world;
-    this.life = run.world.kernel.current as Incarnation;
+    this.incarnation = run.world.kernel.current as Incarnation;
     this.startedMs = this.monotonicMs;
     this.firstEvent = this.world.kernel.event;
   }
@@ -100,7 +100,7 @@ export class SimulatedProcess implements LoopOwner {
   }
 
   get isAlive(): boolean {
-    return this.life.alive && (this.exit === undefined || this.exit.cause === 'finished');
+    return this.incarnation.alive && (this.exit === undefined || this.exit.cause === 'finished');
   }
 
   /**
@@ -108,12 +108,12 @@ export class SimulatedProcess implements LoopOwner {
    * code that only mentions Node.js keeps its digests.
    */
   get nowMs(): number {
-    return usToMs(this.life.clock.read(this.world.kernel.stepNow));
+    return usToMs(this.incarnation.clock.read(this.world.kernel.stepNow));
   }
 
   /** Like `env.monotonic()`, but not an env call. */
   get monotonicMs(): number {
-    return usToMs(this.life.clock.elapsed(this.world.kernel.stepNow));
+    return usToMs(this.incarnation.clock.elapsed(this.world.kernel.stepNow));
   }
 
   /** Call this when the program reads a clock, so that a loop that waits for a time can end. */
@@ -122,12 +122,12 @@ export class SimulatedProcess implements LoopOwner {
     if (this.clockReads.event !== kernel.event) this.clockReads = { event: kernel.event, count: 0 };
     if (++this.clockReads.count <= FREE_CLOCK_READS) return;
     kernel.spentUs += CLOCK_READ_US;
-    this.life.hold(kernel.stepNow);
+    this.incarnation.hold(kernel.stepNow);
   }
 
   /** Differs between machines, and is the same after a restart, as in a container. */
   get pid(): number {
-    return FIRST_PID + this.world.nodeIds().indexOf(this.life.id);
+    return FIRST_PID + this.world.nodeIds().indexOf(this.incarnation.id);
   }
 
   get exitCode(): number {
@@ -135,7 +135,7 @@ export class SimulatedProcess implements LoopOwner {
   }
 
   get isRunning(): boolean {
-    return this.world.kernel.current === this.life;
+    return this.world.kernel.current === this.incarnation;
   }
 
   /** Returns a new random stream of this incarnation, which is independent of `env.random`. */
@@ -152,17 +152,17 @@ export class SimulatedProcess implements LoopOwner {
     if (this.firstEvent !== this.world.kernel.event) return;
     // The process may have started too late in this event for `settle` to be called at its end.
     this.firstEvent = -1;
-    this.life.wake(() => {});
+    this.incarnation.wake(() => {});
   }
 
   /** Implements `process.exit`. */
   exitNow(code: number): never {
     this.end({ code, cause: 'process.exit' });
     if (this.launch === undefined) {
-      const machine = this.world.machine(this.life.id);
+      const machine = this.world.machine(this.incarnation.id);
       machine.ownExit = new Error(`process.exit(${code})`);
       machine.keepPower();
-      this.world.crash(this.life.id);
+      this.world.crash(this.incarnation.id);
     }
     throw CrashSignal.instance;
   }
@@ -170,7 +170,7 @@ export class SimulatedProcess implements LoopOwner {
   onUncaught(error: unknown, origin: string = 'uncaughtException'): void {
     if (!this.isAlive) return;
     if (error instanceof InvariantViolation || error instanceof LeakError) {
-      return this.world.kernel.thrown(this.life, error);
+      return this.world.kernel.thrown(this.incarnation, error);
     }
     try {
       this.events.emit('uncaughtExceptionMonitor', error, origin);
@@ -194,7 +194,7 @@ export class SimulatedProcess implements LoopOwner {
   onSettled(): void {
     this.settledEvent = this.world.kernel.event;
     const { launch, loop, events } = this;
-    if (launch === undefined || !this.life.alive) return;
+    if (launch === undefined || !this.incarnation.alive) return;
     if (this.exit === undefined && loop.references === 0 && !this.isExiting) {
       this.isExiting = true;
       loop.run(() => events.emit('beforeExit', this.exitCode));
@@ -213,7 +213,7 @@ export class SimulatedProcess implements LoopOwner {
   }
 
   private die(error: unknown, code: number): void {
-    if (this.launch === undefined) this.world.kernel.thrown(this.life, error);
+    if (this.launch === undefined) this.world.kernel.thrown(this.incarnation, error);
     else this.end({ code, cause: 'uncaught exception', error });
   }
 

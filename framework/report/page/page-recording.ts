@@ -27,8 +27,11 @@ const AROUND_STALL = { before: 3000, after: 300 };
 /** Returns what a replay must record for the page of a run. */
 export function recordedForPage(
   report: JobReport,
-): Pick<Job, 'isPictured' | 'recordsState' | 'recordsFrom' | 'recordsEvents' | 'foldsLowerLayer'> {
-  const always = { isPictured: true, recordsState: {}, foldsLowerLayer: true };
+): Pick<
+  Job,
+  'recordsViews' | 'recordsState' | 'recordsFrom' | 'recordsEvents' | 'foldsLowerLayer'
+> {
+  const always = { recordsViews: true, recordsState: {}, foldsLowerLayer: true };
   const stall = stallEventOf(report);
   if (stall === undefined) return always;
   const recordsEvents = [stall - AROUND_STALL.before, stall + AROUND_STALL.after] as const;

@@ -102,7 +102,7 @@ export function systemEntry({
   topic,
   summary,
   scenarios,
-  specimens: bugs,
+  bugs,
   lessons = [],
 }: Pack): SystemEntry {
   return {

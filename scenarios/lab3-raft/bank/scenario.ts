@@ -58,7 +58,7 @@ export const bank: Scenario = defineScenario({
     chaosMs: settableMs(1, 8000, 'duration of the fault phase'),
   }),
   layers,
-  onlyOurs: 'the scenario sets the election timeout of the reference implementation',
+  referenceOnlyReason: 'the scenario sets the election timeout of the reference implementation',
   checks: [linearizable(accountModel)],
   atLeast: { leaders: 1, operations: 6 },
   sizes: ['servers'],

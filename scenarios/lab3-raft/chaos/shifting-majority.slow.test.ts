@@ -4,7 +4,7 @@ import { Registry } from '../../../framework/pack/registry.ts';
 import type { Plan } from '../../../framework/definitions/define/plan.ts';
 import { userModules } from '../../node-catalogue.ts';
 import { makePlan } from '../../../framework/harness/run/make-plan.ts';
-import { Target } from '../../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../../framework/loader/load/node-fixture.ts';
 import { runScenario } from '../../../tools/testing/index.ts';
 import { ADVERSARY, round, type Round } from './shifting-majority-plan.ts';
 
@@ -34,14 +34,14 @@ describe('raft/hunt-5', () => {
 
   test.each(HIDDEN)('catches %s with black-box checks within %d seeds', async (bug, within) => {
     const overrides = { params: { view: false } };
-    const target = await Target.open(
+    const fixture = await Fixture.open(
       registry,
       { scenario: scenario.name, bug, overrides },
       userModules,
     );
     const checks: (string | undefined)[] = [];
     for (let seed = 1; seed <= within && checks.length === 0; seed++) {
-      const { result } = await target.run({ from: { seed: String(seed) }, isTraced: false });
+      const { result } = await fixture.run({ from: { seed: String(seed) }, isTraced: false });
       if (result.verdict !== 'pass') checks.push(result.check);
     }
 
@@ -74,13 +74,13 @@ describe('raft/hunt-5', () => {
     'a correct Raft with %d servers passes despite many leader changes',
     async (servers) => {
       const overrides = { params: { servers } };
-      const target = await Target.open(
+      const fixture = await Fixture.open(
         registry,
         { scenario: scenario.name, overrides },
         userModules,
       );
       for (const seed of ['1', '2', '3']) {
-        const { result } = await target.run({ from: { seed }, isTraced: false });
+        const { result } = await fixture.run({ from: { seed }, isTraced: false });
 
         expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
         expect(result.activity['rounds']).toBeGreaterThan(5);

@@ -144,7 +144,7 @@ export class Waiter {
     limitMs: number,
   ): Promise<number> {
     const { t, listeners } = this.cluster;
-    const tester = t.world.machine(TESTER).life!;
+    const tester = t.world.machine(TESTER).currentIncarnation!;
     const { kernel } = tester;
     // The tester's clock drifts like that of any node.
     const nextPauseUs = (): number => tester.clock.rate().toTrueUs(1000 * nextPauseMs());

@@ -88,7 +88,7 @@ class Rounds {
         steps.add(to === STORE_SERVER ? `${steps.size}` : type);
         if (steps.size < nth) return;
         stop();
-        world.machine(TESTER).life?.wake(resolve);
+        world.machine(TESTER).currentIncarnation?.wake(resolve);
       }, false);
     });
   }

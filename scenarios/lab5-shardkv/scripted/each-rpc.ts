@@ -84,7 +84,8 @@ class MoveRounds {
     const { t, cluster } = this.run;
     const next = withKeyMoved(cluster, config, this.movingKey, this.gids);
     const abandoned = new Promise<undefined>((resolve) => {
-      this.abandonChange = () => t.world.machine(TESTER).life?.wake(() => resolve(undefined));
+      this.abandonChange = () =>
+        t.world.machine(TESTER).currentIncarnation?.wake(() => resolve(undefined));
     });
     const attempt = await Promise.race([this.ctrler.tryTo(() => next), abandoned]);
     if (attempt?.result.err === 'OK') return;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Registry } from '../../../framework/pack/registry.ts';
 import { explain } from '../../../framework/explain/code/explain.ts';
 import { packageFile } from '../../../framework/common/node-package-file.ts';
-import { Target } from '../../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../../framework/loader/load/node-fixture.ts';
 import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
 import { Trace } from '../../../sim/index.ts';
 import { callInChild, medianBy, time, withTempFolder } from '../measure.ts';
@@ -22,11 +22,11 @@ const ROUNDS = 3;
 export async function measureOne(impl: string, seed: string): Promise<number[]> {
   const spec = { scenario: 'raft/chaos-5', overrides: {}, impl };
   const { packs, userModules } = await catalogueFor(spec);
-  const target = await Target.open(new Registry(packs), spec, userModules);
+  const fixture = await Fixture.open(new Registry(packs), spec, userModules);
   const job = { from: { seed }, isTraced: true };
-  const plain = await time(() => target.run(job));
+  const plain = await time(() => fixture.run(job));
   if (plain.value.result.verdict === 'pass') throw new Error(`seed ${seed} no longer fails`);
-  const recorded = await time(() => target.run({ ...job, isRecorded: true }));
+  const recorded = await time(() => fixture.run({ ...job, isRecorded: true }));
   const told = await time(() =>
     explain({ ...recorded.value, trace: Trace.from(recorded.value.trace) }),
   );

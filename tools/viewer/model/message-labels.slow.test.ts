@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Registry } from '../../../framework/pack/registry.ts';
-import { Target } from '../../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../../framework/loader/load/node-fixture.ts';
 import { PageFile } from '../../../framework/report/page/page-file.ts';
 import { runPage } from '../../../framework/report/page/run-page.ts';
 import { packs } from '../../../scenarios/catalogue.ts';
@@ -21,8 +21,8 @@ test.each([
   ['spanner/chaos', /^prepared at [\d.]+ ms$/],
   ['zookeeper/chaos', /^reply, zxid \d+$/],
 ])('every message of %s can be labelled', async (scenario, expected) => {
-  const target = await Target.open(registry, { scenario, overrides: {} }, {});
-  const report = await target.run({ from: { seed: '1' }, isTraced: true, isPictured: true });
+  const fixture = await Fixture.open(registry, { scenario, overrides: {} }, {});
+  const report = await fixture.run({ from: { seed: '1' }, isTraced: true, recordsViews: true });
   const page = runPage(report, registry.viewsOf(scenario));
   const data = new RunData(new PageFile(page));
   expect(data.about.remarks).toEqual([]);

@@ -3,7 +3,7 @@ import { Registry } from '../../../framework/pack/registry.ts';
 import { specOfPlan } from '../../../framework/loader/live/spec-of-plan.ts';
 import { htmlPage, type PageExtras } from '../../../framework/report/page/node-html-page.ts';
 import { runPage } from '../../../framework/report/page/run-page.ts';
-import { Target } from '../../../framework/loader/load/node-target.ts';
+import { Fixture } from '../../../framework/loader/load/node-fixture.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 
 const registry = new Registry(packs);
@@ -14,8 +14,8 @@ export async function pageOf(scenario: string, seed: string, bug?: string): Prom
 }
 
 export async function runOf(scenario: string, seed: string, bug?: string): Promise<JobReport> {
-  const target = await Target.open(registry, { scenario, overrides: {}, bug }, {});
-  return await target.run({ from: { seed }, isTraced: true, isPictured: true });
+  const fixture = await Fixture.open(registry, { scenario, overrides: {}, bug }, {});
+  return await fixture.run({ from: { seed }, isTraced: true, recordsViews: true });
 }
 
 export function htmlOf(report: JobReport, extras?: PageExtras): string {

@@ -261,7 +261,7 @@ export class RaftChecks {
       reveal: (view, node, change) => builder.reveal(view, node, change()),
       world: {
         machine: (id) => ({
-          get life() {
+          get currentIncarnation() {
             return lifeOf(servers.get(id)!);
           },
         }),

@@ -16,7 +16,7 @@ interface WatchHost extends Pick<
   readonly world: Pick<World, 'now' | 'observe' | 'show'> & {
     readonly events?: number;
     machine(id: string): {
-      readonly life: object | undefined;
+      readonly currentIncarnation: object | undefined;
       /** The node's clock. Undefined if it always shows the virtual time. */
       readonly clock?: { elapsed(trueUs: number): number };
     };

@@ -140,13 +140,13 @@ export class Trial {
 
   /** Crashes a server. It stays down until {@link restart} is called. */
   crash(me: number): void {
-    this.world.holdDown(SERVERS[me]!);
+    this.world.crashAndHold(SERVERS[me]!);
     this.servers.delete(me);
   }
 
   /** Restarts the given servers after a {@link crash}. */
   async restart(...servers: number[]): Promise<void> {
-    for (const me of servers) this.world.letUp(SERVERS[me]!);
+    for (const me of servers) this.world.releaseHold(SERVERS[me]!);
     await this.advance(POLL_MS);
   }
 

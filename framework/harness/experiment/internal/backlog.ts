@@ -10,7 +10,10 @@ const USUAL_TIMEOUT_US = 1_000_000;
 export function backlogMsOf(world: World): number {
   const endsUs = world
     .nodeIds()
-    .flatMap((id) => [world.disk(id).delayedUntilUs, world.machine(id).life?.readyAt ?? 0])
+    .flatMap((id) => [
+      world.disk(id).delayedUntilUs,
+      world.machine(id).currentIncarnation?.readyAt ?? 0,
+    ])
     .concat(world.rpc.defaultTimeoutsEndUs - USUAL_TIMEOUT_US)
     // A paused node is never ready.
     .filter(Number.isFinite);

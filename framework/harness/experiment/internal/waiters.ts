@@ -112,7 +112,7 @@ export class WaitingClients implements Waiters, HistoryWatcher {
   }
 
   private incarnationOf(client: string): unknown {
-    return this.nodes.has(client) ? this.world.machine(client).life : undefined;
+    return this.nodes.has(client) ? this.world.machine(client).currentIncarnation : undefined;
   }
 }
 

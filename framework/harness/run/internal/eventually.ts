@@ -90,7 +90,7 @@ export class ConditionWait {
       // The state changes in another node's event, and `wake` returns to the tester's node.
       this.interrupt = () => {
         this.interrupt = undefined;
-        world.machine(env.id).life?.wake(() => resolve(set));
+        world.machine(env.id).currentIncarnation?.wake(() => resolve(set));
       };
     });
     this.interrupt = undefined;

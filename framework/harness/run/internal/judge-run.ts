@@ -105,7 +105,9 @@ function withSubject(finding: Finding, scenario: Scenario, tester: ScenarioTeste
   if (implied ?? named) return { ...finding, subject: { ...implied, ...named } };
   return {
     ...finding,
-    subject: { running: world.targets().filter((id) => world.machine(id).life !== undefined) },
+    subject: {
+      running: world.targets().filter((id) => world.machine(id).currentIncarnation !== undefined),
+    },
   };
 }
 

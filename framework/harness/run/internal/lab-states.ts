@@ -86,7 +86,7 @@ export class LabStates {
   /** Follows a component of a node until the node crashes. */
   expose(source: StateSource): void {
     const { id, component } = source;
-    const { life } = this.world.machine(id);
+    const { currentIncarnation: life } = this.world.machine(id);
     if (life === undefined) return;
     const others = (this.exposed.get(id) ?? []).filter(
       (one) => one.life === life && one.source.component !== component,

@@ -27,7 +27,7 @@ export function stuckMutexes(world: World, isIdle: boolean): BlockedMutex[] {
   const latestUs = world.kernel.now - (isIdle ? 0 : STUCK_US);
   return world
     .nodeIds()
-    .flatMap((id) => [...(world.machine(id).life?.contendedMutexes ?? [])])
+    .flatMap((id) => [...(world.machine(id).currentIncarnation?.contendedMutexes ?? [])])
     .map((mutex) => mutex.blocked())
     .filter(({ holder, waiters }) => Math.max(holder.sinceUs, waiters[0]!.sinceUs) <= latestUs);
 }

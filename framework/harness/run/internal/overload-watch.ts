@@ -58,14 +58,14 @@ export class OverloadWatch {
 
   /** Returns true if a node's code is waiting for its disk. */
   private isBlocked(node: string): boolean {
-    const { life, disk } = this.world.machine(node);
+    const { currentIncarnation: life, disk } = this.world.machine(node);
     return Math.min(disk.service?.readyUs ?? 0, life?.heldUs ?? 0) > this.world.kernel.now;
   }
 
   /** Returns the longest of a node's queues. */
   private queueOf(node: string): Queue {
     const { kernel } = this.world;
-    const { life, disk } = this.world.machine(node);
+    const { currentIncarnation: life, disk } = this.world.machine(node);
     const queue = (device: Queue['device'], us: number): Queue => ({
       device,
       queueMs: us / 1000,

@@ -28,15 +28,15 @@ export class RunOutput {
   readonly checkedFields: Revealed[] = [];
   /** The run's trace, if it may cover only a window, which then also limits revealed state. */
   windowedTrace: WindowedTrace | undefined = undefined;
-  private readonly isPictured: boolean;
+  private readonly recordsViews: boolean;
   /** The content of each output file, by name. */
   readonly outputs: Map<string, string> = new Map();
   /** Describes the checks that could not see their input in this run. */
   readonly skippedChecks: Set<string> = new Set();
 
-  constructor(world: World, isPictured: boolean) {
+  constructor(world: World, recordsViews: boolean) {
     this.world = world;
-    this.isPictured = isPictured;
+    this.recordsViews = recordsViews;
   }
 
   count(name: string, by: number = 1): void {
@@ -113,7 +113,7 @@ export class RunOutput {
   reveal(view: string, node: string, change: () => unknown): void {
     const { event, now: timeUs, isTraced } = this.world.kernel;
     const isChecked = view === CHECKED_FIELDS;
-    if (!(isChecked ? isTraced : this.isPictured)) return;
+    if (!(isChecked ? isTraced : this.recordsViews)) return;
     if (this.windowedTrace?.admitsChange() === false) return;
     const changes = isChecked ? this.checkedFields : this.revealed;
     changes.push({ event, timeUs, view, node, change: change() });

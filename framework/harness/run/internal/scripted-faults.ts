@@ -45,7 +45,7 @@ export class ScriptedFaults {
     for (const id of new Set(running)) {
       this.crashed.add(id);
       this.evidence.isHealedAtStart = false;
-      this.world.holdDown(id);
+      this.world.crashAndHold(id);
     }
     if (this.world.healedMs === undefined) this.ownCrashes.push([...this.crashed]);
   }
@@ -54,7 +54,7 @@ export class ScriptedFaults {
     this.crash(nodes, options);
     for (const id of [nodes].flat()) {
       this.spared.delete(id);
-      if (this.crashed.delete(id)) this.world.letUp(id);
+      if (this.crashed.delete(id)) this.world.releaseHold(id);
     }
   }
 

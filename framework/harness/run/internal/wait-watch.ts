@@ -125,7 +125,7 @@ export class WaitWatch implements HistoryWatcher {
       this.parties.delete(client);
     };
     if (world.nodeIds().includes(client))
-      world.machine(client).life?.crashListeners.add({ ownerDied });
+      world.machine(client).currentIncarnation?.crashListeners.add({ ownerDied });
     return party;
   }
 

@@ -2,7 +2,7 @@
 import type { InterceptedMessage, OverrideFate } from '../../../../sim/index.ts';
 import type { AutoFaultKind } from '../../../definitions/define/auto-faults.ts';
 import type { Injector } from './injector.ts';
-import { nodeFaults, type NodeFault, type Start } from './node-faults.ts';
+import { nodeFaults, type NodeFault, type Start } from './machine-faults.ts';
 
 export interface Action {
   /** The setting of `autoFaults` that must allow the action. */

@@ -228,7 +228,7 @@ export class Observer implements TraceSink {
 
   /** Notes which of the rarer kinds of fault can affect a node that has made an env call. */
   private classify(node: string, type: string): void {
-    const { life, takesDamaged } = this.world.machine(node);
+    const { currentIncarnation: life, takesDamaged } = this.world.machine(node);
     if (takesDamaged) this.takersOfDamage.add(node);
     const isProgram = life !== undefined && operatingSystems.has(life);
     if (isProgram) this.programs.add(node);

@@ -27,7 +27,7 @@ const broadcasts: Scenario = defineScenario({
     await t.sleep(1000);
     t.keepHealthy(['s2']);
     await t.sleep(1000);
-    t.count('down', Number(t.world.machine('s0').life === undefined));
+    t.count('down', Number(t.world.machine('s0').currentIncarnation === undefined));
   },
 });
 

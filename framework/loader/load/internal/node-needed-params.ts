@@ -2,14 +2,14 @@
 import { existsSync } from 'node:fs';
 import { parseParams } from '../../../definitions/define/params.ts';
 import { notWritten } from '../../../harness/sweep/other-tests.ts';
-import type { LoadedTarget } from '../../user-code/bind-target.ts';
+import type { LoadedFixture } from '../../user-code/bind-fixture.ts';
 import { findStubs } from '../../user-code/node-stubs.ts';
 import type { NeededParam, UserCode } from '../../user-code/user-code.ts';
-import type { TargetSpec } from '../../../harness/job/job.ts';
+import type { FixtureSpec } from '../../../harness/job/job.ts';
 import type { Stub } from '../../user-code/stubs.ts';
 
 /** Returns the parameters that the code needs, except for those that the user has set. */
-export function neededParams(spec: TargetSpec, loaded: LoadedTarget): NeededParam[] {
+export function neededParams(spec: FixtureSpec, loaded: LoadedFixture): NeededParam[] {
   const { scenario, underTest } = loaded;
   return [underTest?.needs, withoutSnapshots(spec, loaded)].filter(
     (needs): needs is NeededParam =>
@@ -28,8 +28,8 @@ function stubsOf(code: UserCode): readonly Stub[] {
 
 /** Turns off the snapshots of an experiment on a lab, while they are not written. */
 function withoutSnapshots(
-  spec: TargetSpec,
-  { scenario, underTest, pack }: LoadedTarget,
+  spec: FixtureSpec,
+  { scenario, underTest, pack }: LoadedFixture,
 ): UserCode['needs'] {
   const { snapshots } = pack?.components?.[0] ?? {};
   if (!snapshots || !underTest) return undefined;

@@ -12,11 +12,11 @@ import { nodeScriptRunner } from '../../../nodejs/load/bundle-script.ts';
 import { waitForBreakpoints } from '../../../nodejs/load/editor-breakpoints.ts';
 import { withBug } from '../../../definitions/define/implementation.ts';
 import { bugFileOf } from '../../../pack/bug-file.ts';
-import { bugsOf, type Pack } from '../../../pack/pack.ts';
+import { type Pack } from '../../../pack/pack.ts';
 import { runnableScenarios } from '../../../pack/registry.ts';
 import { commandSources } from '../../../common/node-clone.ts';
 import { packageFile } from '../../../common/node-package-file.ts';
-import type { ReferenceSource } from '../bind-target.ts';
+import type { ReferenceSource } from '../bind-fixture.ts';
 import { bundleOf, bundleOptions, compileBundle, errorsOf, type UserModules } from '../compile.ts';
 import { readLayer } from './node-layer-files.ts';
 import { sourcesBeside } from '../node-user-code.ts';
@@ -48,7 +48,7 @@ export async function loadReferenceSource(
     const cause: unknown = errorsOf(error)[0]?.detail;
     throw cause instanceof UserCodeError ? cause : error;
   });
-  const bug = bugsOf(bugPack).find(({ id }) => id === bugId);
+  const bug = bugPack.bugs.find(({ id }) => id === bugId);
   const imports = Object.values(built.metafile.outputs).flatMap((output) => output.imports);
   const bundle = {
     ...bundleOf(built, root),
@@ -69,7 +69,7 @@ export async function loadReferenceSource(
       const copyOf = ({ file }: Pack): Pack => exported.find((one) => one.file === file)!;
       return {
         scenario: runnableScenarios(copyOf(pack)).find(({ name }) => name === scenarioName)!,
-        implementation: withBug(bugsOf(copyOf(bugPack)).find(({ id }) => id === bugId)),
+        implementation: withBug(copyOf(bugPack).bugs.find(({ id }) => id === bugId)),
       };
     },
   };

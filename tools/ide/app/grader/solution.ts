@@ -4,8 +4,8 @@ import { Registry } from '../../../../framework/pack/registry.ts';
 import { solutionExports, type GradedTest } from '../../../grade/grading.ts';
 import type { OpenTest, TestHost, TestOptions } from '../../../grade/run-test.ts';
 import type { RunResult } from '../../../../framework/definitions/judge/result.ts';
-import type { Job, JobReport, TargetSpec } from '../../../../framework/harness/job/job.ts';
-import { wantedLayers } from '../../../../framework/loader/user-code/bind-target.ts';
+import type { Job, JobReport, FixtureSpec } from '../../../../framework/harness/job/job.ts';
+import { wantedLayers } from '../../../../framework/loader/user-code/bind-fixture.ts';
 import type { Bundle } from '../../../../framework/loader/user-code/compile.ts';
 import {
   entryOfFolder,
@@ -18,7 +18,7 @@ import { stubsIn, type Stub } from '../../../../framework/loader/user-code/stubs
 import { packs, testsOf } from '../../packs.ts';
 import { EXERCISE, EXERCISE_SCENARIO, EXERCISE_TESTS, type Files } from '../../page-data.ts';
 import type { CodeFrame, Moment, RunDetails, RunInputs, UnfinishedOutput } from '../reports.ts';
-import type { TargetCode } from '../runner/load.ts';
+import type { FixtureCode } from '../runner/load.ts';
 import type { Bundler } from './bundler.ts';
 import type { RunnerPool } from './runner-pool.ts';
 import { UnfinishedRuns } from './unfinished-runs.ts';
@@ -83,10 +83,10 @@ export class Solution implements TestHost {
   }
 
   /** Returns what a worker needs to run a lab's scenario, or that of the first exercise. */
-  async codeFor(scenario: string, options: TestOptions): Promise<TargetCode> {
+  async codeFor(scenario: string, options: TestOptions): Promise<FixtureCode> {
     const { reference, set = [], schedule, faults } = options;
     const overrides = { params: parseSettings(set), schedule };
-    const spec: TargetSpec = { scenario, reference, overrides, hasAutoFaults: faults === 'auto' };
+    const spec: FixtureSpec = { scenario, reference, overrides, hasAutoFaults: faults === 'auto' };
     if (scenario === EXERCISE_SCENARIO)
       return { spec, bundle: await this.bundler.bundle(this.files, { file: scenario }) };
     const layers = wantedLayers(registry, registry.scenario(scenario), reference);
@@ -133,7 +133,7 @@ export class Solution implements TestHost {
     });
   }
 
-  private async codeOf({ unit, reference, test: name, plan }: OwnRun): Promise<TargetCode> {
+  private async codeOf({ unit, reference, test: name, plan }: OwnRun): Promise<FixtureCode> {
     // A plan has all settings of its test, which another version of Faultlab may have named.
     if (plan !== undefined)
       return await this.codeFor(unit === EXERCISE ? EXERCISE_SCENARIO : plan.scenario, {
@@ -149,7 +149,7 @@ export class Solution implements TestHost {
     return { spec: { ...spec, overrides: { faults } }, bundle };
   }
 
-  private run(code: TargetCode, job: Job): Promise<JobReport> {
+  private run(code: FixtureCode, job: Job): Promise<JobReport> {
     const { seed } = 'plan' in job.from ? job.from.plan : job.from;
     return this.unfinished.follow(
       { scenario: code.spec.scenario, seed, bundle: code.bundle },

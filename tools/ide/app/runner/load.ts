@@ -1,9 +1,12 @@
 /** Loads the student's bundles in a worker. */
 import { Registry } from '../../../../framework/pack/registry.ts';
 import { CodeRecorder } from '../../../../framework/loader/record/code-recorder.ts';
-import type { TargetSpec } from '../../../../framework/harness/job/job.ts';
-import { ScenarioTarget, type TargetPlatform } from '../../../../framework/loader/load/target.ts';
-import { bindTarget } from '../../../../framework/loader/user-code/bind-target.ts';
+import type { FixtureSpec } from '../../../../framework/harness/job/job.ts';
+import {
+  ScenarioFixture,
+  type FixturePlatform,
+} from '../../../../framework/loader/load/fixture.ts';
+import { bindFixture } from '../../../../framework/loader/user-code/bind-fixture.ts';
 import { compileBundle, type Bundle } from '../../../../framework/loader/user-code/compile.ts';
 import { scenarioOf } from '../../../../framework/loader/user-code/exported-scenario.ts';
 import { userCodeOf, type UserCode } from '../../../../framework/loader/user-code/user-code.ts';
@@ -15,8 +18,8 @@ import { evaluateGuarded, resetLoopGuard } from './loop-guard.ts';
 import { modules } from '../modules.ts';
 
 /** A scenario and the code to run in it. A worker can load it from these fields alone. */
-export interface TargetCode {
-  readonly spec: TargetSpec;
+export interface FixtureCode {
+  readonly spec: FixtureSpec;
   readonly bundle: Bundle;
 }
 
@@ -26,15 +29,15 @@ const MAX_LOADED = 100;
 export const registry = new Registry(packs);
 
 const host = browserHost();
-const platform: TargetPlatform = {
+const platform: FixturePlatform = {
   host: () => host,
   clockMs: performance.now.bind(performance),
   newRecorder: async (job) => new CodeRecorder(job, { pathOf: projectPath, read: () => '' }),
 };
 
-const loaded = new Map<string, UserCode | ScenarioTarget>();
+const loaded = new Map<string, UserCode | ScenarioFixture>();
 
-async function cached<T extends UserCode | ScenarioTarget>(
+async function cached<T extends UserCode | ScenarioFixture>(
   key: string,
   load: () => Promise<T>,
 ): Promise<T> {
@@ -53,15 +56,15 @@ export function loadCode(bundle: Bundle, name: string): Promise<UserCode> {
   });
 }
 
-export function loadTarget({ spec, bundle }: TargetCode): Promise<ScenarioTarget> {
+export function loadFixture({ spec, bundle }: FixtureCode): Promise<ScenarioFixture> {
   resetLoopGuard();
   return cached(`${JSON.stringify(spec)}\n${bundle.map}`, async () => {
     const isFile = spec.scenario === EXERCISE_SCENARIO;
     const code = await loadCode(bundle, isFile ? spec.scenario : 'your code');
     const scenario = isFile ? scenarioOf(code) : registry.scenario(spec.scenario);
-    const bound = bindTarget(registry, scenario, isFile ? undefined : code, spec.reference);
+    const bound = bindFixture(registry, scenario, isFile ? undefined : code, spec.reference);
     const reloadScenario = isFile ? () => scenarioOf(code) : () => scenario;
-    return new ScenarioTarget(spec, { ...bound, code: [code], reloadScenario }, platform);
+    return new ScenarioFixture(spec, { ...bound, code: [code], reloadScenario }, platform);
   });
 }
 

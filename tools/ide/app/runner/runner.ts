@@ -6,8 +6,8 @@ import {
   partialPlaygroundSpec,
   playgroundSpec,
 } from '../../../../framework/loader/live/playground-spec.ts';
-import type { Job, JobReport, TargetInfo } from '../../../../framework/harness/job/job.ts';
-import type { JobWatch } from '../../../../framework/loader/load/target.ts';
+import type { Job, JobReport, FixtureInfo } from '../../../../framework/harness/job/job.ts';
+import type { JobWatch } from '../../../../framework/loader/load/fixture.ts';
 import { consoleText } from '../../../../framework/harness/run/traced-console.ts';
 import { shrinkForReport } from '../../../../framework/harness/shrink/shrink-run.ts';
 import { shrinkingText } from '../../../../framework/report/text/smaller-run.ts';
@@ -15,14 +15,14 @@ import type { Bundle } from '../../../../framework/loader/user-code/compile.ts';
 import { UserCodeError } from '../../../../framework/common/user-code-error.ts';
 import { describeCode } from '../../../../framework/loader/user-code/user-code.ts';
 import { handleRequest } from '../../../../framework/report/live/handle-request.ts';
-import { playedTarget } from '../../../../framework/loader/live/played-target.ts';
+import { playedFixture } from '../../../../framework/loader/live/played-fixture.ts';
 import type { LocalRequest, WorkerReply } from '../../../../framework/report/live/protocol.ts';
 import { Trace, type Monitor } from '../../../../sim/index.ts';
 import { placeInBundle } from '../bundle-place.ts';
 import type { CodeFrame, Moment, RunDetails } from '../reports.ts';
 import { emit, serve } from '../rpc.ts';
 import { LiveOutput } from './live-output.ts';
-import { loadCode, loadTarget, registry, type TargetCode } from './load.ts';
+import { loadCode, loadFixture, registry, type FixtureCode } from './load.ts';
 import { ENDLESS_CODE, lastStatement, resetLoopGuard, withoutTimeLimit } from './loop-guard.ts';
 import { outputOf, RecordedRun, withoutCode } from './recorded-run.ts';
 import type { CodeInfo } from '../../../../framework/loader/user-code/code-info.ts';
@@ -67,11 +67,11 @@ const watch: JobWatch = {
   monitor: Object.assign(monitor, { onLog: output.print.bind(output) }),
 };
 
-async function run(code: TargetCode, job: Job): Promise<JobReport> {
-  return await (await loadTarget(code)).run(job, watch);
+async function run(code: FixtureCode, job: Job): Promise<JobReport> {
+  return await (await loadFixture(code)).run(job, watch);
 }
 
-async function record(code: TargetCode, known: Repeatable): Promise<RecordedRun | string> {
+async function record(code: FixtureCode, known: Repeatable): Promise<RecordedRun | string> {
   const key = `${known.result.digest} ${code.bundle.map}`;
   if (recorded?.key === key) return recorded.run;
   const again = await withoutTimeLimit(() => RecordedRun.record((job) => run(code, job), known));
@@ -91,11 +91,11 @@ function hasReachedLimit({ verdict, check }: Repeatable['result']): boolean {
 
 /** Explains a smaller run that fails in the same way. Returns a note if time runs out. */
 async function explainShrunk(
-  code: TargetCode,
+  code: FixtureCode,
   known: Repeatable,
 ): Promise<RunDetails | string | undefined> {
-  const target = await loadTarget(code);
-  const runs = { info: target.info, run: (job: Job) => run(code, job) };
+  const fixture = await loadFixture(code);
+  const runs = { info: fixture.info, run: (job: Job) => run(code, job) };
   // A worker cannot read its CPU time, and a busy machine stretches the time that passes.
   const cpu = { usedMs: () => performance.now(), maxMs: 180_000 };
   const shrunk = await shrinkForReport(runs, known, cpu, { isStopped: () => isCancelled });
@@ -105,12 +105,12 @@ async function explainShrunk(
   const { result } = await run(code, { from: { plan }, isTraced: false });
   const again = await record(code, { plan, result });
   if (typeof again === 'string') return undefined;
-  const original = known.plan ?? target.draw(known.result.seed);
+  const original = known.plan ?? fixture.draw(known.result.seed);
   return {
     ...again.details(),
     plan: original,
     shrunk: { plan, result },
-    shrinking: shrinkingText(shrunk, original, target.info.sizes),
+    shrinking: shrinkingText(shrunk, original, fixture.info.sizes),
   };
 }
 
@@ -121,25 +121,25 @@ export interface PlayedSolution {
 }
 
 const calls = {
-  run: (code: TargetCode, job: Job): Promise<JobReport> => output.during(() => run(code, job)),
+  run: (code: FixtureCode, job: Job): Promise<JobReport> => output.during(() => run(code, job)),
 
   async inspect(bundle: Bundle, name: string): Promise<CodeInfo> {
     resetLoopGuard();
     return describeCode(await loadCode(bundle, name));
   },
 
-  async open(code: TargetCode): Promise<TargetInfo> {
-    return (await loadTarget(code)).info;
+  async open(code: FixtureCode): Promise<FixtureInfo> {
+    return (await loadFixture(code)).info;
   },
 
   /** @param shrinks true to explain a smaller run that fails in the same way, if there is one */
-  async explain(code: TargetCode, known: Repeatable, shrinks: boolean): Promise<RunDetails> {
+  async explain(code: FixtureCode, known: Repeatable, shrinks: boolean): Promise<RunDetails> {
     const isEndless = hasNoEnd(known);
     const smaller = shrinks && !isEndless ? await explainShrunk(code, known) : undefined;
     if (typeof smaller === 'object') return smaller;
     const again = isEndless ? undefined : await record(code, known);
     if (typeof again === 'object') return { ...again.details(), shrinking: smaller };
-    const plan = known.plan ?? (await loadTarget(code)).draw(known.result.seed);
+    const plan = known.plan ?? (await loadFixture(code)).draw(known.result.seed);
     const notes = again === undefined ? [] : [withoutCode(again)];
     const isTraced = known.result.events <= MAX_TRACED_EVENTS;
     if (!isTraced && !hasReachedLimit(known.result)) return { plan, notes };
@@ -154,7 +154,7 @@ const calls = {
   },
 
   async frameAt(
-    code: TargetCode,
+    code: FixtureCode,
     known: Repeatable,
     moment: Moment,
   ): Promise<CodeFrame | undefined> {
@@ -165,7 +165,7 @@ const calls = {
 
   /** Handles a request of the cluster view. `code` is that of the requested scenario. */
   async play(
-    code: TargetCode,
+    code: FixtureCode,
     { exported, unwritten }: PlayedSolution,
     { system, request }: LocalRequest,
   ): Promise<WorkerReply> {
@@ -175,13 +175,13 @@ const calls = {
       : {
           name: system,
           title: system,
-          scenarios: [(await loadTarget(code)).scenario],
-          specimens: [],
+          scenarios: [(await loadFixture(code)).scenario],
+          bugs: [],
         };
     // These paths are those of an exported project.
     const { impl, reference, scenario: scenarioFile } = code.spec;
     const reply = await handleRequest(new Registry([pack]), request, async () =>
-      playedTarget(await loadTarget(code), () => watch, {
+      playedFixture(await loadFixture(code), () => watch, {
         isScenarioFile: lab === undefined,
         code: lab ? { impl, reference } : { scenarioFile },
       }),

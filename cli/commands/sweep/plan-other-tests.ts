@@ -18,8 +18,12 @@ import { planTests } from '../../../tools/grade/plan.ts';
 import { mainScenariosOf, type Pack } from '../../../framework/pack/pack.ts';
 import { userFile } from '../../../framework/loader/user-code/node-user-code.ts';
 import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
-import { targetOfTest, type Hunted, type HuntPlan } from '../../running/hunt.ts';
-import { Runs, type OtherTarget } from '../../runs.ts';
+import {
+  fixtureOfTest,
+  type PlannedSweep,
+  type OtherTestsPlan,
+} from '../../running/other-tests.ts';
+import { Runs, type OtherFixture } from '../../runs.ts';
 import { notWritten } from '../../../framework/harness/sweep/other-tests.ts';
 import { someTests } from '../../../framework/report/text/other-tests.ts';
 import { groupBy } from '../../../framework/common/group-by.ts';
@@ -48,7 +52,7 @@ const BEYOND_COURSE = 'the course demands less of Go code';
  * Plans the sweep of the lab or system that `runs` has opened. It may open another scenario.
  * @throws UserCodeError if one of its tests needs a file that does not load
  */
-export async function planHunt(runs: Runs): Promise<Hunted> {
+export async function planOtherTests(runs: Runs): Promise<PlannedSweep> {
   const { impl } = runs.options;
   const main = runs.info.name;
   const { packs } = await (runs.options.pack === undefined
@@ -75,23 +79,23 @@ export async function planHunt(runs: Runs): Promise<Hunted> {
   if (own.every(({ test }) => test.name === main)) return { runs };
   const taken = new Set([main, ...all.map(({ scenario }) => scenario)]);
   const rest = ungradedTests(pack, (scenario) => isCovered(scenario) && !taken.has(scenario));
-  const usual = huntWithout(main, own, packs);
-  if (impl === undefined) return { runs, hunt: { ...usual, ...rest } };
+  const usual = otherTestsWithout(main, own, packs);
+  if (impl === undefined) return { runs, otherTests: { ...usual, ...rest } };
   if (pack.lab === undefined) {
     const names = rest.ungraded.map(({ name }) => name);
     const reason = `--impl leaves out variants and other ungraded tests (${someTests(names)})`;
     const skipped = [...usual.skipped, ...names.map((test) => ({ test, reason }))];
-    return { runs, hunt: { ...usual, skipped, code: code?.hash } };
+    return { runs, otherTests: { ...usual, skipped, code: code?.hash } };
   }
   const choosesScenario = isGo
     ? mayNotFitGo(main, own)
     : code?.sources?.some(({ imports }) => imports.includes('NotImplemented'));
-  if (choosesScenario !== true) return { runs, hunt: { ...usual, code: code?.hash } };
+  if (choosesScenario !== true) return { runs, otherTests: { ...usual, code: code?.hash } };
   const { swept, opened, reasons } = await openWrittenTest(runs, own, packs);
   const tried = own.map(({ test, reason }) => ({ test, reason: reasons.get(test.name) ?? reason }));
   const parts = partsOf(own, swept);
-  const hunt = { ...huntWithout(swept, tried, packs), code: code?.hash, parts };
-  return { runs: opened, hunt: { ...hunt, isEmpty: swept === undefined } };
+  const otherTests = { ...otherTestsWithout(swept, tried, packs), code: code?.hash, parts };
+  return { runs: opened, otherTests: { ...otherTests, isEmpty: swept === undefined } };
 }
 
 /** Returns true if a lab in Go is half-finished, or its usual scenario does not apply to Go. */
@@ -103,11 +107,11 @@ function mayNotFitGo(main: string, candidates: readonly Candidate[]): boolean {
 }
 
 /** @param swept the name of the test whose seeds the sweep runs */
-function huntWithout(
+function otherTestsWithout(
   swept: string | undefined,
   candidates: readonly Candidate[],
   packs: readonly Pack[],
-): HuntPlan {
+): OtherTestsPlan {
   const others = candidates.filter(({ test }) => test.name !== swept);
   const tests = others.flatMap(({ test, reason }) => (reason === undefined ? test : []));
   return {
@@ -136,7 +140,7 @@ async function openWrittenTest(
   candidates: readonly Candidate[],
   packs: readonly Pack[],
 ): Promise<WrittenTest> {
-  const open = ({ scenario, options }: OtherTarget): Promise<Runs> =>
+  const open = ({ scenario, options }: OtherFixture): Promise<Runs> =>
     Runs.next(runs, scenario, options, runs.interrupted);
   const runnable = candidates.flatMap(({ test, reason }) => {
     if (reason === BEYOND_COURSE && test.isChaos === true)
@@ -160,7 +164,7 @@ async function openWrittenTest(
   const reasons = new Map<string, string>();
   for (const { name } of tests) {
     const opened = await open(
-      name === runs.info.name ? runs : targetOfTest({ tests }, name, runs.options),
+      name === runs.info.name ? runs : fixtureOfTest({ tests }, name, runs.options),
     );
     const report = await opened.run({ from: { seed: '1' }, isTraced: false, tracesConsole: true });
     const part = report && unwrittenPart(report.result);

@@ -6,17 +6,20 @@ import type { JsonObject, PlanCode } from '../../framework/definitions/define/pl
 import { readText } from '../../framework/common/node-read-text.ts';
 import { worldChoicesOf } from '../../framework/definitions/define/world-choices.ts';
 import { parseFaults } from '../../framework/definitions/files/plan-file.ts';
-import type { TargetSpec } from '../../framework/harness/job/job.ts';
+import type { FixtureSpec } from '../../framework/harness/job/job.ts';
 import { userFile } from '../../framework/loader/user-code/node-user-code.ts';
 import { UsageError } from '../../framework/common/usage-error.ts';
 import { inputFiles } from './input-files.ts';
 import { parseTimeout, type EachSeedOptions } from './seeds.ts';
-import type { TargetOptions } from './target-options.ts';
+import type { FixtureOptions } from './fixture-options.ts';
 import { rejectReferenceForGo } from '../../framework/go/wasm/node-loader.ts';
 import { parseExperiment } from '../../framework/harness/experiment/settings.ts';
 
-/** Converts command-line options to a {@link TargetSpec}. */
-export function targetSpec(scenario: string, options: TargetOptions & EachSeedOptions): TargetSpec {
+/** Converts command-line options to a {@link FixtureSpec}. */
+export function fixtureSpec(
+  scenario: string,
+  options: FixtureOptions & EachSeedOptions,
+): FixtureSpec {
   const { set = [], faults, impl, reference, bug, strict, input } = options;
   checkReference(impl, reference);
   if (impl !== undefined && bug !== undefined) {
@@ -69,7 +72,7 @@ export function checkReference(
 
 /** Returns the description of the code that is saved in a plan. */
 export function planCode(
-  { scenario, packs, invariants, impl, reference, bug }: TargetSpec,
+  { scenario, packs, invariants, impl, reference, bug }: FixtureSpec,
   hash?: string,
 ): PlanCode {
   const scenarioFile = /\.[cm]?[jt]s$/i.test(scenario) ? userFile(scenario) : undefined;
@@ -90,7 +93,7 @@ function fileOr(name: string): string {
   return existsSync(name) ? resolve(name) : name;
 }
 
-function faultsOf(file: string, { faultFiles }: TargetOptions): readonly FaultAction[] {
+function faultsOf(file: string, { faultFiles }: FixtureOptions): readonly FaultAction[] {
   if (file === 'none') return [];
   const faults = faultFiles?.get(file) ?? parseFaults(readText(file), file);
   faultFiles?.set(file, faults);

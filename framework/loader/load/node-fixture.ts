@@ -1,19 +1,19 @@
-/** Loads and runs targets in Node.js. */
+/** Loads and runs fixtures in Node.js. */
 import { readFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { Registry } from '../../pack/registry.ts';
-import { loadTarget, type PacksOfFile } from './node-load-target.ts';
+import { loadFixture, type PacksOfFile } from './node-load-fixture.ts';
 import type { CodeLoader, UserModules } from '../user-code/node-user-code.ts';
-import type { TargetSpec } from '../../harness/job/job.ts';
+import type { FixtureSpec } from '../../harness/job/job.ts';
 import { collectedHeapBytes } from '../../harness/run/node-heap.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { readInput } from './node-input.ts';
-import { ScenarioTarget, type TargetPlatform } from './target.ts';
+import { ScenarioFixture, type FixturePlatform } from './fixture.ts';
 import { neededParams } from './internal/node-needed-params.ts';
 import { parseSettings } from '../../definitions/define/params.ts';
 
-/** A target whose scenario and code come from files. */
-export class Target extends ScenarioTarget {
+/** A fixture whose scenario and code come from files. */
+export class Fixture extends ScenarioFixture {
   /**
    * Loads the scenario, the packs and the code under test that a spec names.
    * @param modules the `faultlab/*` modules that user code may import
@@ -22,12 +22,12 @@ export class Target extends ScenarioTarget {
    */
   static async open(
     ours: Registry,
-    spec: TargetSpec,
+    spec: FixtureSpec,
     modules: UserModules,
     loaders: readonly CodeLoader[] = [],
     packsOfFile?: PacksOfFile,
-  ): Promise<Target> {
-    const loaded = await loadTarget(ours, spec, modules, loaders, packsOfFile);
+  ): Promise<Fixture> {
+    const loaded = await loadFixture(ours, spec, modules, loaders, packsOfFile);
     const needs = neededParams(spec, loaded);
     const reasons = needs.map(({ param, value, why }) => `using ${param}=${value}, because ${why}`);
     const params = {
@@ -35,18 +35,18 @@ export class Target extends ScenarioTarget {
       ...parseSettings(spec.settings ?? [], loaded.scenario.params),
       ...Object.fromEntries(needs.map(({ param, value }) => [param, value])),
     };
-    const target = new Target(
+    const fixture = new Fixture(
       { ...spec, overrides: { ...spec.overrides, params } },
       { ...loaded, remarks: [...loaded.remarks, ...reasons] },
       PLATFORM,
     );
     // Draw one plan now, so that invalid parameters fail before the first run.
-    target.firstPlan = target.draw(spec.firstSeed ?? '1');
-    return target;
+    fixture.firstPlan = fixture.draw(spec.firstSeed ?? '1');
+    return fixture;
   }
 }
 
-const PLATFORM: TargetPlatform = {
+const PLATFORM: FixturePlatform = {
   host: nodeHost,
   clockMs: () => performance.now(),
   heapBytes: collectedHeapBytes,

@@ -10,7 +10,7 @@ import { UserCodeError } from '../../common/user-code-error.ts';
 import type { UserCode } from './user-code.ts';
 
 /** A scenario and the code that runs in it. */
-export interface LoadedTarget {
+export interface LoadedFixture {
   readonly scenario: Scenario;
   readonly implementation: Implementation;
   /** The bundle behind `implementation`. Undefined if that is not loaded from a file. */
@@ -19,7 +19,7 @@ export interface LoadedTarget {
   readonly layers: readonly string[];
   /** All bundles: the packs, the scenario file, the code under test and the invariants. */
   readonly code: readonly UserCode[];
-  /** See {@link TargetInfo.hasOnlyInvariants}. */
+  /** See {@link FixtureInfo.hasOnlyInvariants}. */
   readonly hasOnlyInvariants?: boolean | undefined;
   /** Notes about the code under test, to print for the user. */
   readonly remarks: readonly string[];
@@ -33,7 +33,7 @@ export interface LoadedTarget {
   readonly bug?: BugDescription | undefined;
   /** True if the code under test is one of Faultlab's solutions, edited by a known bug. */
   readonly isEditedSolution?: boolean | undefined;
-  /** Set if the target has no code of the user, and a clone has the sources of its pack. */
+  /** Set if the fixture has no code of the user, and a clone has the sources of its pack. */
   readonly loadReferenceSource?: (() => Promise<ReferenceSource>) | undefined;
   /** Returns a note if a clone's edited lower layer runs, but cannot be recorded. */
   readonly unrecordedLayerNote?: (() => string | undefined) | undefined;
@@ -45,7 +45,7 @@ export interface LoadedTarget {
 export interface ReferenceSource extends Pick<UserCode, 'mapStack'> {
   /** The texts of {@link Pack.lowerLayerSource} by file. Undefined if that layer was changed. */
   readonly lowerLayer: ReadonlyMap<string, string> | undefined;
-  evaluate(): Pick<LoadedTarget, 'scenario' | 'implementation'>;
+  evaluate(): Pick<LoadedFixture, 'scenario' | 'implementation'>;
 }
 
 /**
@@ -54,12 +54,12 @@ export interface ReferenceSource extends Pick<UserCode, 'mapStack'> {
  * @param reference the lab components in which the reference runs instead of the code
  * @throws UserCodeError if the scenario cannot run the code
  */
-export function bindTarget(
+export function bindFixture(
   registry: Registry,
   scenario: Scenario,
   underTest: UserCode | undefined,
   reference: readonly string[] | undefined,
-): Omit<LoadedTarget, 'code' | 'reloadScenario'> {
+): Omit<LoadedFixture, 'code' | 'reloadScenario'> {
   const replaced = layersOfComponents(componentsOf(registry.packs), reference);
   const bound = underTest && bindLayers(underTest, scenario, registry, replaced);
   return {

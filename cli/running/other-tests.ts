@@ -13,8 +13,8 @@ import {
   type SweptSeed,
 } from '../../framework/harness/sweep/other-tests.ts';
 import { isBuiltinChange, isCompileError } from '../../framework/common/user-code-error.ts';
-import type { TargetOptions } from '../options/target-options.ts';
-import type { OtherTarget, RunOther, Runs } from '../runs.ts';
+import type { FixtureOptions } from '../options/fixture-options.ts';
+import type { OtherFixture, RunOther, Runs } from '../runs.ts';
 import type { OtherTests } from '../../framework/definitions/files/other-tests.ts';
 
 /** A scenario that only a sweep of a reference implementation runs. */
@@ -25,7 +25,7 @@ export interface UngradedTest {
 }
 
 /** The tests that a sweep runs in addition to its scenario. */
-export interface HuntPlan extends Omit<OtherTests, 'planned'> {
+export interface OtherTestsPlan extends Omit<OtherTests, 'planned'> {
   readonly tests: readonly GradedTest[];
   /** The tests that are single measurements, and so run only once. */
   readonly measurements: readonly GradedTest[];
@@ -36,9 +36,9 @@ export interface HuntPlan extends Omit<OtherTests, 'planned'> {
 }
 
 /** The scenario whose seeds a sweep runs, and the tests between those seeds. */
-export interface Hunted {
+export interface PlannedSweep {
   readonly runs: Runs;
-  readonly hunt?: HuntPlan | undefined;
+  readonly otherTests?: OtherTestsPlan | undefined;
 }
 
 /** A seed of a sweep's scenario, and the runs of other tests that follow it. */
@@ -53,7 +53,7 @@ export interface SweepRound {
  */
 export function* roundsOf(
   scenario: string,
-  plan: HuntPlan | undefined,
+  plan: OtherTestsPlan | undefined,
   range: SeedRange,
   whole: SeedRange,
 ): Generator<SweepRound, void, void> {
@@ -83,11 +83,11 @@ function ungradedTurns(
 }
 
 /** Returns the scenario and the options with which a sweep runs one of its other tests. */
-export function targetOfTest(
-  { tests }: Pick<HuntPlan, 'tests'>,
+export function fixtureOfTest(
+  { tests }: Pick<OtherTestsPlan, 'tests'>,
   name: string,
-  options: TargetOptions,
-): OtherTarget {
+  options: FixtureOptions,
+): OtherFixture {
   const graded = tests.find((one) => one.name === name);
   if (graded === undefined) return { scenario: name, options };
   const { scenario, isOfficial, set, schedule, faults } = graded;
@@ -96,7 +96,7 @@ export function targetOfTest(
 
 /** The state of a sweep after the rounds that it has counted so far. */
 export interface SweepState {
-  readonly hunt: HuntPlan | undefined;
+  readonly otherTests: OtherTestsPlan | undefined;
   readonly bail: Bail;
   /** Returns true for a test that needs no more runs. */
   readonly hasEnded: (test: string) => boolean;
@@ -113,7 +113,7 @@ export async function* runRounds(
   state: SweepState,
   extent: { readonly count: number; readonly untilMs: number },
 ): AsyncGenerator<SweptSeed | undefined, void, void> {
-  const { hunt, bail, hasEnded } = state;
+  const { otherTests, bail, hasEnded } = state;
   /** The rounds with other tests that have started, and that the caller has not counted yet. */
   const pending: SweepRound[] = [];
   function* seeds(): Generator<string> {
@@ -125,7 +125,7 @@ export async function* runRounds(
   async function followUp(result: SweptSeed, run: RunOther): Promise<SweptSeed> {
     const round = pending.find(({ seed }) => seed === result.seed);
     // Code that has just killed its worker would probably hang in every test of the round.
-    if (round === undefined || hunt === undefined || result.digest === '') return result;
+    if (round === undefined || otherTests === undefined || result.digest === '') return result;
     // A failure does not count if an earlier round ends its test, which may not be known yet.
     const mayHaveEnded = (test: string): boolean =>
       hasEnded(test) ||
@@ -136,12 +136,12 @@ export async function* runRounds(
     for (const turn of round.turns) {
       if (reachesBail({ ...result, otherRuns }, { ...state, hasEnded: mayHaveEnded })) break;
       if (hasEnded(turn.test)) continue;
-      otherRuns.push(await runTurn(turn, targetOfTest(hunt, turn.test, runs.options), run));
+      otherRuns.push(await runTurn(turn, fixtureOfTest(otherTests, turn.test, runs.options), run));
     }
     return { ...result, otherRuns };
   }
   const mayBeLast = (result: SweptSeed): boolean =>
-    exitCodesOf(result, { hunt, hasEnded: () => false }).some((code) => bail.mayStopAt(code));
+    exitCodesOf(result, { otherTests, hasEnded: () => false }).some((code) => bail.mayStopAt(code));
   for await (const result of runs.results(seeds(), mayBeLast, { ...extent, followUp })) {
     const round = pending[0]?.seed === result?.seed ? pending[0] : undefined;
     yield result && round ? cutAtBail(result, round, state) : result;
@@ -155,8 +155,11 @@ export function reachesBail(result: SweptSeed, state: SweepState): boolean {
 }
 
 /** Returns the exit codes of a round's seed, and of the failed runs with which it ends a test. */
-function exitCodesOf(result: SweptSeed, { hunt, hasEnded }: Omit<SweepState, 'bail'>): number[] {
-  const isSkipped = hunt?.parts !== undefined && unwrittenPart(result) !== undefined;
+function exitCodesOf(
+  result: SweptSeed,
+  { otherTests, hasEnded }: Omit<SweepState, 'bail'>,
+): number[] {
+  const isSkipped = otherTests?.parts !== undefined && unwrittenPart(result) !== undefined;
   const failures = (result.otherRuns ?? [])
     .filter(({ test, failure, skipped }) => (failure ?? skipped) !== undefined && !hasEnded(test))
     .filter((run, _, all) => run === all.find(({ test }) => test === run.test))
@@ -181,11 +184,11 @@ function cutAtBail(result: SweptSeed, { turns }: SweepRound, state: SweepState):
 
 async function runTurn(
   turn: SweepRound['turns'][number],
-  target: OtherTarget,
+  fixture: OtherFixture,
   run: RunOther,
 ): Promise<OtherRun> {
   try {
-    const result = await run(target, turn.seed);
+    const result = await run(fixture, turn.seed);
     const { events, scenario, repro, situations, unmet } = result;
     const demands = { ...(situations && { situations }), ...(unmet && { unmet }) };
     const done = { ...turn, events, scenario, repro, ...demands };
@@ -194,7 +197,7 @@ async function runTurn(
     return isAsExpected(result) ? done : { ...done, failure: result };
   } catch (error) {
     // Other code may not fit every test, but the reference implementation must.
-    const { impl, bug, pack } = target.options;
+    const { impl, bug, pack } = fixture.options;
     const isBroken = isBuiltinChange(error) || isCompileError(error);
     if (!isUsage(error) || isBroken || (impl ?? bug ?? pack) === undefined) throw error;
     return { ...turn, events: 0, skipped: cannotRun(error.message) };

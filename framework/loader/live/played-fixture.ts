@@ -2,7 +2,7 @@
 import type { Plan, PlanCode } from '../../definitions/define/plan.ts';
 import { recordRun, withoutRecording } from '../../harness/job/record-run.ts';
 import type { Job, JobReport } from '../../harness/job/job.ts';
-import type { JobWatch, ScenarioTarget } from '../load/target.ts';
+import type { JobWatch, ScenarioFixture } from '../load/fixture.ts';
 import type { LoadedCode } from './execute-spec.ts';
 import { MOVE_ID } from '../../pack/moves.ts';
 
@@ -16,27 +16,27 @@ interface PlayOptions {
 }
 
 /** @param watch returns the callbacks that supervise one run */
-export function playedTarget(
-  target: ScenarioTarget,
+export function playedFixture(
+  fixture: ScenarioFixture,
   watch: () => JobWatch,
   { isScenarioFile, hidesSource = false, code }: PlayOptions,
 ): LoadedCode {
   return {
-    scenario: target.scenario,
+    scenario: fixture.scenario,
     remarks: [],
-    draw: (seed, overrides) => target.draw(seed, overrides),
+    draw: (seed, overrides) => fixture.draw(seed, overrides),
     run: async (drawn, wanted) => {
       const plan = isScenarioFile ? withFiniteMoves(drawn) : drawn;
-      const run = (job: Job): Promise<JobReport> => target.run(job, watch());
+      const run = (job: Job): Promise<JobReport> => fixture.run(job, watch());
       const isSeen = wanted === 'picture';
-      const job = { from: { plan }, isTraced: isSeen, isPictured: isSeen, tracesConsole: true };
+      const job = { from: { plan }, isTraced: isSeen, recordsViews: isSeen, tracesConsole: true };
       const report = await run(job);
       const isRecorded = isSeen && report.result.verdict !== 'pass' && !hidesSource;
       const recorded = isRecorded
         ? await recordRun(
             { run },
             { result: report.result, plan },
-            { isPictured: true, recordsState: {} },
+            { recordsViews: true, recordsState: {} },
           )
         : report;
       const shown = typeof recorded === 'string' ? withoutRecording(report, recorded) : recorded;

@@ -5,18 +5,18 @@ import { addInvariants } from '../../definitions/define/add-invariants.ts';
 import { withBug } from '../../definitions/define/implementation.ts';
 import type { KnownBug } from '../../definitions/define/known-bug.ts';
 import { bugFileOf } from '../../pack/bug-file.ts';
-import { bugsOf, type Pack } from '../../pack/pack.ts';
+import { type Pack } from '../../pack/pack.ts';
 import { Registry } from '../../pack/registry.ts';
 import type { Scenario } from '../../definitions/define/scenario.ts';
 import { commandSources, moduleStateWarning } from '../../common/node-clone.ts';
 import { packageFile } from '../../common/node-package-file.ts';
-import type { TargetSpec } from '../../harness/job/job.ts';
+import type { FixtureSpec } from '../../harness/job/job.ts';
 import {
-  bindTarget,
+  bindFixture,
   wantedLayers,
-  type LoadedTarget,
+  type LoadedFixture,
   type ReferenceSource,
-} from '../user-code/bind-target.ts';
+} from '../user-code/bind-fixture.ts';
 import { readLayer } from '../user-code/internal/node-layer-files.ts';
 import { scenarioOf } from '../user-code/exported-scenario.ts';
 import {
@@ -34,7 +34,7 @@ import { isFolder } from '../user-code/node-source-folder.ts';
 
 /** Names what to load. A caller that already has the scenario or the bug passes it as a value. */
 export interface LoadSpec extends Pick<
-  TargetSpec,
+  FixtureSpec,
   'scenarioName' | 'packs' | 'invariants' | 'impl' | 'reference' | 'isStrict' | 'log'
 > {
   readonly scenario: string | Scenario;
@@ -51,13 +51,13 @@ export type PacksOfFile = (scenario: Scenario, file: UserCode) => Promise<readon
  * @param packsOfFile adds to `builtIn`, if that leaves out packs
  * @throws UnknownNameError, UserCodeError
  */
-export async function loadTarget(
+export async function loadFixture(
   builtIn: Registry,
   spec: LoadSpec,
   modules: UserModules,
   loaders: readonly CodeLoader[],
   packsOfFile?: PacksOfFile,
-): Promise<LoadedTarget> {
+): Promise<LoadedFixture> {
   const { scenario: wanted, scenarioName, impl, isStrict } = spec;
   const packs: UserPack[] = [];
   for (const name of new Set(spec.packs)) packs.push(await loadUserPack(name, modules));
@@ -87,11 +87,11 @@ export async function loadTarget(
     impl === undefined
       ? bug?.edit && (await loadUserCode(packageFile(bug.edit.file), modules, bug.edit))
       : await loadImplementation(impl, modules, loaders, layers, spec);
-  const bound = bindTarget(registry, scenario, underTest, spec.reference);
+  const bound = bindFixture(registry, scenario, underTest, spec.reference);
   const code = [...packs.map((one) => one.code), file, underTest].filter(
     (one) => one !== undefined,
   );
-  const bugPack = registry.packs.find((pack) => bug !== undefined && bugsOf(pack).includes(bug));
+  const bugPack = registry.packs.find((pack) => bug !== undefined && pack.bugs.includes(bug));
   const isBuiltInBug = bugPack !== undefined && builtIn.packs.includes(bugPack);
   const loadReferenceSource =
     code.length === 0 ? referenceLoader(bound, bug, bugPack, checked) : undefined;
@@ -150,11 +150,11 @@ function editedLayerNote(pack: Pack | undefined, underTest?: UserCode): string |
 
 /** Returns undefined unless the command of a clone runs one of the five labs or a system. */
 function referenceLoader(
-  { pack, scenario }: Pick<LoadedTarget, 'pack' | 'scenario'>,
+  { pack, scenario }: Pick<LoadedFixture, 'pack' | 'scenario'>,
   bug: KnownBug | undefined,
   bugPack: Pack | undefined,
   checked: (plain: Scenario) => Scenario,
-): LoadedTarget['loadReferenceSource'] {
+): LoadedFixture['loadReferenceSource'] {
   if (pack?.file === undefined || pack.lab === 0 || commandSources() === undefined)
     return undefined;
   return async () => {
@@ -188,7 +188,7 @@ export async function loadImplementation(
   modules: UserModules,
   loaders: readonly CodeLoader[] = [],
   wanted?: readonly string[],
-  { isStrict, log }: Pick<TargetSpec, 'isStrict' | 'log'> = {},
+  { isStrict, log }: Pick<FixtureSpec, 'isStrict' | 'log'> = {},
 ): Promise<UserCode> {
   const loader = loaders.find((candidate) => candidate.takes(path));
   if (loader !== undefined) return await loader.load(path, wanted, log);

@@ -14,10 +14,10 @@ export interface CodeOptions {
 }
 
 /**
- * The options that define a run, other than the seed. `target-spec.ts` interprets them. It is a
+ * The options that define a run, other than the seed. `fixture-spec.ts` interprets them. It is a
  * separate file because it imports the plan parsers, which would slow down other commands.
  */
-export interface TargetOptions extends CodeOptions, WorldChoices, PackOptions, Settings {
+export interface FixtureOptions extends CodeOptions, WorldChoices, PackOptions, Settings {
   readonly set?: readonly string[] | undefined;
   /** The files that export the user's own invariants. */
   readonly invariants?: readonly string[] | undefined;
@@ -29,7 +29,7 @@ export interface TargetOptions extends CodeOptions, WorldChoices, PackOptions, S
   readonly strict?: boolean | undefined;
   /** The files, patterns and folders of a job's input; see `input-files.ts`. */
   readonly input?: readonly string[] | undefined;
-  /** See {@link TargetSpec.log}. */
+  /** See {@link FixtureSpec.log}. */
   readonly log?: string | true | undefined;
   /** True if the report of a failure explains a shrunk run. Default: false. */
   readonly shrink?: boolean | undefined;
@@ -80,8 +80,8 @@ export function withCodeOptions(command: Command): Command {
     .option('--bug <id>', 'enable a known bug (see "faultlab bugs")');
 }
 
-/** Adds {@link TargetOptions} to a command. Call it last, because it starts new help sections. */
-export function withTargetOptions(command: Command): Command {
+/** Adds {@link FixtureOptions} to a command. Call it last, because it starts new help sections. */
+export function withFixtureOptions(command: Command): Command {
   return withPacks(withCodeOptions(withExperimentOptions(command)))
     .option(
       '--invariants <file>',
@@ -110,9 +110,9 @@ export function withTargetOptions(command: Command): Command {
 }
 
 /** Parses the command-line arguments that a sweep header stores. */
-export function optionsOfWords(words: readonly string[]): TargetOptions {
-  const command = withTargetOptions(new Command());
-  return command.exitOverride().parse(words, { from: 'user' }).opts<TargetOptions>();
+export function optionsOfWords(words: readonly string[]): FixtureOptions {
+  const command = withFixtureOptions(new Command());
+  return command.exitOverride().parse(words, { from: 'user' }).opts<FixtureOptions>();
 }
 
 /** The options that take one value which is no setting, each with the remedy for a second one. */

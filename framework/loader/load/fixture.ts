@@ -4,8 +4,8 @@ import {
   type JobReport,
   type JobRun,
   type Platform,
-  type TargetInfo,
-  type TargetSpec,
+  type FixtureInfo,
+  type FixtureSpec,
 } from '../../harness/job/job.ts';
 import { stackPlaces } from '../../definitions/recording/stack-places.ts';
 import { describeThrown, PlanError, Trace, type Monitor } from '../../../sim/index.ts';
@@ -30,7 +30,7 @@ import {
   type CommandOverrides,
 } from '../../harness/run/make-plan.ts';
 import type { LowerLayer, Recording } from '../../definitions/recording/recording.ts';
-import type { LoadedTarget, ReferenceSource } from '../user-code/bind-target.ts';
+import type { LoadedFixture, ReferenceSource } from '../user-code/bind-fixture.ts';
 import type { RecordingSink, UserCode } from '../user-code/user-code.ts';
 import { UserCodeError } from '../../common/user-code-error.ts';
 import { coverageOf } from './internal/coverage.ts';
@@ -53,8 +53,8 @@ interface Recorder extends RecordingSink {
   finish(): Recording;
 }
 
-/** The services that Node.js or a web worker provides to a target. */
-export interface TargetPlatform extends Omit<Platform, 'host'> {
+/** The services that Node.js or a web worker provides to a fixture. */
+export interface FixturePlatform extends Omit<Platform, 'host'> {
   /** Returns the host for one run. */
   readonly host: () => Platform['host'];
   readonly newRecorder: (job: Job) => Promise<Recorder>;
@@ -64,25 +64,25 @@ export interface TargetPlatform extends Omit<Platform, 'host'> {
 const PLANNER = { id: 'the plan of the scenario', incarnation: 0 };
 
 /** A loaded scenario together with the code under test, ready to run seeds. */
-export class ScenarioTarget {
+export class ScenarioFixture {
   readonly scenario: Scenario;
-  readonly info: TargetInfo;
+  readonly info: FixtureInfo;
   /** A plan that was drawn in advance, and that the next run takes if it has that seed. */
   protected firstPlan: Plan | undefined;
-  private readonly pack: LoadedTarget['pack'];
-  private readonly platform: TargetPlatform;
-  private readonly spec: TargetSpec;
+  private readonly pack: LoadedFixture['pack'];
+  private readonly platform: FixturePlatform;
+  private readonly spec: FixtureSpec;
   private readonly implementation: Implementation;
   private readonly code: readonly UserCode[];
   private readonly reloadScenario: () => Scenario;
-  private readonly loadReferenceSource: LoadedTarget['loadReferenceSource'];
-  private readonly unrecordedLayerNote: LoadedTarget['unrecordedLayerNote'];
+  private readonly loadReferenceSource: LoadedFixture['loadReferenceSource'];
+  private readonly unrecordedLayerNote: LoadedFixture['unrecordedLayerNote'];
   private referenceSource: ReferenceSource | undefined;
   private readonly search = new SeedSearch((seed) =>
     startOfSearch(this.scenario, this.draw(seed), this.spec.overrides),
   );
 
-  constructor(spec: TargetSpec, loaded: LoadedTarget, platform: TargetPlatform) {
+  constructor(spec: FixtureSpec, loaded: LoadedFixture, platform: FixturePlatform) {
     this.platform = platform;
     const { code, remarks, debuggedSource } = loaded;
     const { scenario, implementation } = debuggedSource?.evaluate() ?? loaded;
@@ -169,7 +169,7 @@ export class ScenarioTarget {
       this.pack ?? {};
     const isDiagnosed =
       job.isTraced && job.isRecorded !== true && report.result.class === 'liveness';
-    const isRead = job.isTraced || job.isPictured === true;
+    const isRead = job.isTraced || job.recordsViews === true;
     const trace = isRead ? this.decoded(report.trace) : report.trace;
     return {
       ...report,
@@ -269,7 +269,7 @@ export class ScenarioTarget {
     }
   }
 
-  /** Returns a seed's plan, which a search chooses if the target has automatic faults. */
+  /** Returns a seed's plan, which a search chooses if the fixture has automatic faults. */
   private async planOf(
     seed: string,
     watch: JobWatch | undefined,
@@ -290,7 +290,7 @@ export class ScenarioTarget {
     return await this.search.run(seed, { run, keepsDisk, planned, warn });
   }
 
-  /** Draws the plan of a seed. The fields of `more` replace those of the target's overrides. */
+  /** Draws the plan of a seed. The fields of `more` replace those of the fixture's overrides. */
   draw(seed: string, more: CommandOverrides = {}): Plan {
     const { overrides } = this.spec;
     const params = { ...overrides.params, ...more.params };
