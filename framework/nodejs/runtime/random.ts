@@ -1,7 +1,8 @@
+import type { Random } from '../../../sim/index.ts';
 import { perProcess } from './current.ts';
 
 /** Returns the stream from which the current process draws all its randomness. */
-export const randomStream = perProcess((owner) => owner.randomStream('random'));
+export const randomStream: () => Random = perProcess((owner) => owner.randomStream('random'));
 
 /** Implements `Math.random`, with 53 random bits. */
 export function random(): number {
