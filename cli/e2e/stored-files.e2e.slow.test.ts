@@ -114,3 +114,16 @@ describe('an old regression that passes, although its bug is still there,', () =
     expect(readJson<{ plan: Plan }>(file).plan.faultlab).toBe(VERSION);
   });
 });
+
+test.each([
+  ['mapreduce-job-count-MR9', true],
+  ['kv-chaos-KV3', false],
+])('a plan of 0.20.0 is old only if its runs have changed: %s', async (name, isOld) => {
+  const file = regression(name);
+  const { plan } = readJson<{ plan: Plan }>(file);
+  writeFileSync(file, JSON.stringify({ ...plan, faultlab: '0.20.0', code: undefined }));
+  const { verdict, warnings = [] } = await open(file);
+
+  expect(verdict).toBe('pass');
+  expect(warnings.join().includes('the file is from Faultlab 0.20.0')).toBe(isOld);
+});

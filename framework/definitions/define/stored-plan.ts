@@ -9,8 +9,14 @@ import type { ExperimentIdentity, Json, JsonObject, OldPlan, Plan } from './plan
 import type { Scenario } from './scenario.ts';
 import { VERSION } from '../../common/version.ts';
 
-/** The last release that has changed the run of a stored plan. Raise it with each such change. */
-export const SAME_RUNS_SINCE = '0.18.0';
+/**
+ * The last release that has changed the run of a stored plan, for all scenarios and for some.
+ * Raise it with each such change.
+ */
+const SAME_RUNS_SINCE: readonly (readonly [release: string, scenarios: RegExp])[] = [
+  ['0.18.0', /^/],
+  ['0.21.0', /^mapreduce\/|^kvraft\/leader-changes$/],
+];
 
 /** Before this release, a crash of known nodes without a time started at 0 s under any load. */
 const LATE_CRASHES_SINCE = '0.21.0';
@@ -56,7 +62,9 @@ export function openPlan(scenario: StoredScenario, stored: Plan): { plan: Plan; 
     ...(experiment && { experiment: migrated(experiment) }),
     ...(otherOptions && { otherOptions: migrated(otherOptions) }),
   });
-  const isOld = isBefore(faultlab, SAME_RUNS_SINCE);
+  const isOld = SAME_RUNS_SINCE.some(
+    ([release, scenarios]) => isBefore(faultlab, release) && scenarios.test(scenario.name),
+  );
   const retired = filtered(
     stored.params,
     (name, value) => isRetired(scenario, name) && value !== RETIRED.get(name),
@@ -84,7 +92,7 @@ export interface LinkOrigin {
 type LinkedSpec = LinkOrigin & { readonly experiment?: ExperimentIdentity | undefined };
 
 /**
- * Records in a link's spec that it is old, so that it still says so when it is shared again.
+ * Records an earlier release in a link's spec, so that the link keeps it when it is shared again.
  * @param sharedBy the version that has written the link
  */
 export function withOrigin<S extends LinkedSpec>(spec: S, sharedBy: string): S {
@@ -92,9 +100,7 @@ export function withOrigin<S extends LinkedSpec>(spec: S, sharedBy: string): S {
   const { hasFormerDefaults, fastSaves, ...others } = spec as S & JsonObject;
   const flagged = hasFormerDefaults === true ? '0.4.0' : fastSaves === false ? '0.11.0' : undefined;
   const faultlab = spec.faultlab ?? flagged ?? sharedBy;
-  const isOld =
-    isBefore(faultlab, SAME_RUNS_SINCE) || oldCrashesOf({ ...spec, faultlab }).some(isUntimed);
-  return { ...others, ...(isOld && { faultlab }) } as S;
+  return { ...others, ...(isBefore(faultlab, VERSION) && { faultlab }) } as S;
 }
 
 /**
@@ -122,8 +128,10 @@ function withCrashTimes(
   spec: LinkedSpec,
   draw: (experiment: ExperimentIdentity) => Plan,
 ): ExperimentIdentity | undefined {
-  const { experiment } = spec;
-  const crashes = oldCrashesOf(spec);
+  const { faultlab = VERSION, experiment } = spec;
+  const crashes = isBefore(faultlab, LATE_CRASHES_SINCE)
+    ? (experiment?.settings['crash'] ?? [])
+    : [];
   if (experiment === undefined || !crashes.some(isUntimed)) return experiment;
   const crashing = (crash: string[]): ExperimentIdentity => ({
     ...experiment,
@@ -133,10 +141,6 @@ function withCrashTimes(
   const hasKnownNodes = (text: string): boolean =>
     draw(crashing([text])).faults.some((one) => one.kind === 'crash' && isConcrete(one.node));
   return crashing(crashes.map((one) => (isUntimed(one) && hasKnownNodes(one) ? `${one}@0s` : one)));
-}
-
-function oldCrashesOf({ faultlab = VERSION, experiment }: LinkedSpec): readonly string[] {
-  return isBefore(faultlab, LATE_CRASHES_SINCE) ? (experiment?.settings['crash'] ?? []) : [];
 }
 
 function isUntimed(crash: string): boolean {
