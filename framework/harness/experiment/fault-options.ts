@@ -125,8 +125,8 @@ export const faultOptions: Readonly<Record<FaultSetting, FaultOption>> = {
     help:
       'crash nodes, and restart them when the fault ends: a list of nodes and roles, such as ' +
       's0,s1, leader,follower, minority or all, or random for repeated faults. By default, ' +
-      'any fault starts at 0s, or at 1s on a role that is chosen during the run, such as the ' +
-      'leader of raft. Nothing is saved yet at 0s, so use all@1s to test persistence',
+      'a fault starts at 0s. It starts at 1s if its role is chosen during the run, such as the ' +
+      'leader of raft, or if it is a crash under a timed load',
     expected: NODE_NAMES,
   },
   partition: {
