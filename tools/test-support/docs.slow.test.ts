@@ -83,7 +83,10 @@ test('published pages link only to published files', () => {
 test('ARCHITECTURE.md describes every folder', () => {
   const text = read('ARCHITECTURE.md');
   const present = folders().filter((folder) => existsSync(path.join(root, folder)));
-  expect(present.filter((folder) => !text.includes(`\n| \`${folder}/\` |`))).toEqual([]);
+  // The row of a package of the framework starts with a link to its README.
+  const hasRow = (folder: string): boolean =>
+    text.includes(`\n| \`${folder}/\` |`) || text.includes(`/\`](${folder}/README.md) |`);
+  expect(present.filter((folder) => !hasRow(folder))).toEqual([]);
 });
 
 test('the contents of the manual list every page', () => {
