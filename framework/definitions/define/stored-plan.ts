@@ -15,7 +15,7 @@ import { VERSION } from '../../common/version.ts';
  */
 const SAME_RUNS_SINCE: readonly (readonly [release: string, scenarios: RegExp])[] = [
   ['0.18.0', /^/],
-  ['0.21.0', /^mapreduce\/|^kvraft\/leader-changes$/],
+  ['0.21.0', /^mapreduce\//],
 ];
 
 /** Before this release, a crash of known nodes without a time started at 0 s under any load. */
