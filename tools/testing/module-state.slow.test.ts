@@ -19,6 +19,8 @@ const SAVED = "env.disk.read('v')";
 /** Returns the verdict of a run in which the store crashes, or the error that refuses the run. */
 async function outcomeOf({ top, start, set, get = SAVED, fields }: Store): Promise<string> {
   const file = writeSources({
+    'node_modules/paths/index.js': 'exports.set = (owner, key, v) => void (owner[key] = v);',
+    'shared.cjs': 'module.exports = new Map();',
     'store.scenario.mjs': `
       import { defineScenario } from 'faultlab';
       ${top}
@@ -59,6 +61,11 @@ test.each<[string, Store]>([
   [
     'a default of a reload',
     { top: 'let data;', start: 'data = { data }.data', set: 'data = v', get: 'data' },
+  ],
+  ['a drained list', { top: 'const data = [];', set: 'data.push(v)', get: 'data.splice(0)[0]' }],
+  [
+    'a shortened list',
+    { top: 'const data = [];', start: 'data.splice(1)', set: 'data.push(v)', get: 'data[0]' },
   ],
   ['a shorthand', { top: 'let data;', set: 'data = v', get: '({ data }).data' }],
   [
@@ -101,7 +108,25 @@ test.each<[string, Store]>([
   );
 });
 
+test('data that a file in CommonJS exports does not pass', async () => {
+  const store = { top: "import data from './shared.cjs';", set: 'data.set(1, v)' };
+  expect(await outcomeOf({ ...store, get: 'data.get(1)' })).toMatch('store has restarted');
+});
+
 test.each<[string, Store]>([
+  ["Faultlab's exports", { top: "import { z } from 'faultlab';", start: 'z.set(z.int()).parse' }],
+  [
+    'a package with a function that is called set',
+    { top: "import paths from 'paths';", start: 'paths.set({}, 1, paths.VERSION); paths.set' },
+  ],
+  [
+    'such a package next to a module of Node.js',
+    {
+      top: "import paths from 'paths'; import assert from 'node:assert';",
+      start: 'paths.set({}, 1, 1); assert(paths.set)',
+    },
+  ],
+  ['a list that splice has emptied', { top: 'const all = [];', start: 'all.splice(0); all.at(0)' }],
   ['a counter', { top: 'let n = 0, m = 0;', start: 'n++; m = m + 1; env.id && n++' }],
   ['counts in a map', { top: 'const n = new Map();', start: 'n.set(1, (n.get(1) ?? 0) + 1)' }],
   ['a log', { top: 'const log = [];', start: '[1].forEach((x) => log.push(x))' }],

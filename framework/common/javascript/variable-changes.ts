@@ -34,6 +34,9 @@ const BUILT_IN = new Set(
   'set add delete clear push pop shift unshift splice fill sort reverse copyWithin'.split(' '),
 );
 
+/** Matches the bundler's variable for an imported module, and the function that loads it. */
+const IMPORT = /\b(import_[\w$]+) = (?:__toESM\()?([\w$]+)\(/g;
+
 /** @param isOwn returns false for a definition of the bundler or of a package, which is ignored */
 export function parseBundle(code: string, isOwn: (id: Identifier) => boolean): ParsedBundle {
   const program = parse(code, {
@@ -50,8 +53,12 @@ export function parseBundle(code: string, isOwn: (id: Identifier) => boolean): P
       value?.type === 'ClassExpression' && value.id ? [[value.id.name, id.name] as const] : [],
     ),
   );
+  // A package is no variable of the user's, even if it has a function such as `set`.
+  const packages = new Set(
+    [...code.matchAll(IMPORT)].flatMap(([, name, load]) => (definitions.has(load!) ? [] : name)),
+  );
   const variableOf = ({ name }: Identifier): string | undefined =>
-    definitions.has(name) ? name : aliases.get(name);
+    definitions.has(name) && !packages.has(name) ? name : aliases.get(name);
   const methods = new Map<string, ReadonlyMap<string, boolean>>();
   const changes = new Map<Identifier, Change>();
   const isMutator: IsMutator = (owner, method) => {

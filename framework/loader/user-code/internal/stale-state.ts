@@ -106,10 +106,17 @@ function useOf(change: Change, id: Identifier, field: string, path: readonly Any
   const method = node.type === 'CallExpression' ? keyName(node.callee) : undefined;
   const isWhole = target === id || (field !== '' && 'object' in target && target.object === id);
   if (isWhole && (method === 'clear' || method === 'assign')) return 'reset';
+  if (isWhole && method === 'splice' && takesOnlyZero(node) && isUnused(node, path)) return 'reset';
   // An arrow function returns such a result without meaning to.
   const isIncidental = path.at(-1)!.type === 'ArrowFunctionExpression' && !('prefix' in node);
   const isAdded = isIncidental && /^(push|add|set|)$/.test(method ?? '');
   return isAdded || isUnused(node, path) ? 'write' : 'update';
+}
+
+/** Returns true for a call whose only argument is 0. */
+function takesOnlyZero(call: AnyNode): boolean {
+  const [first, ...others] = call.type === 'CallExpression' ? call.arguments : [];
+  return first?.type === 'Literal' && first.value === 0 && others.length === 0;
 }
 
 /** Returns true if an expression reads a variable. A field of the same name does not count. */
