@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { PlanLimiter } from '../framework/definitions/define/tolerance.ts';
 import { makePlan } from '../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';
@@ -24,4 +25,15 @@ test.each([
   const { limits } = await runPlan(scenario, plan, { host: nodeHost() });
 
   expect(limits!.broken).toEqual(broken);
+});
+
+test('a plan that is derived from an edited one may wipe no further disk', async () => {
+  const scenario = registry.scenario('kv/chaos');
+  const plan = { ...makePlan(scenario, '1'), faults: [], isEdited: true };
+  const { limits } = await runPlan(scenario, plan, { host: nodeHost() });
+  const limiter = new PlanLimiter(limits!, plan);
+  const crash = { ...WHEN, kind: 'crash', node: 'server' } as const;
+
+  expect(limiter.allows({ ...plan, faults: [crash] })).toBe(true);
+  expect(limiter.allows({ ...plan, faults: [FAULTS.wipe('server')] })).toBe(false);
 });

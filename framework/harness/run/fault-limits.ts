@@ -51,7 +51,7 @@ export function faultLimitsOf(
   return {
     autoFaults: { ...scenario.autoFaults, ...options.autoFaults },
     nodes: tester.plannedNodes,
-    budget: plan.isEdited === true ? undefined : scenario.budget?.(params),
+    budget: scenario.budget?.(params),
     crashes: scenario.crashLimits?.(params),
     ownCrashes: tester.faults.ownCrashes,
     broken: [...broken.map(({ id }) => id), ...undone],
