@@ -164,6 +164,7 @@ describe('t.record', () => {
     ['an empty reply', (env) => env.call('up', 'write', 1)],
     ['a retry', async (env) => (await env.call('down', 'write', 1)) ?? env.call('up', 'write', 1)],
     ['no call', (env) => env.sleep(1)],
+    ['a call that it does not await', async (env) => void env.call('up', 'write', 1)],
     ['a result', async (env) => (await env.call('down', 'write', 1)) ?? {}],
   ])('counts an operation with %s as completed', async (_, write) => {
     expect(await verdictOf(register(write), down)).toBe('violation');

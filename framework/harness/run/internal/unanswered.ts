@@ -7,6 +7,7 @@ import { NO_ANSWER } from '../../../definitions/define/history.ts';
 interface Requests {
   lastSent: number;
   lastAnswered: number;
+  lastFailed: number;
 }
 
 /** Follows the RPCs of the nodes that record operations. */
@@ -25,7 +26,8 @@ export class Unanswered {
       const number = ++requests.lastSent;
       return (reply) => {
         // A handler that returns nothing replies with undefined too.
-        if (!call.hasFailed) requests.lastAnswered = Math.max(requests.lastAnswered, number);
+        const last = call.hasFailed ? 'lastFailed' : 'lastAnswered';
+        requests[last] = Math.max(requests[last], number);
         onReply?.(reply);
       };
     };
@@ -34,16 +36,19 @@ export class Unanswered {
   /**
    * Starts an operation of the running node, and returns the function that converts its result.
    * Undefined becomes `NO_ANSWER` if the node has made RPCs since, and none of them was answered.
+   * An operation that returns without waiting, as after a missing `await`, has not given up.
    */
   start(): (result: unknown) => unknown {
-    const { current } = this.world.kernel;
+    const { kernel } = this.world;
+    const { current, now: startUs } = kernel;
     if (current === undefined) return (result) => result;
-    const requests = this.byCaller.get(current) ?? { lastSent: 0, lastAnswered: 0 };
+    const requests = this.byCaller.get(current) ?? { lastSent: 0, lastAnswered: 0, lastFailed: 0 };
     this.byCaller.set(current, requests);
     const earlier = requests.lastSent;
     return (result) => {
       const isUnanswered = requests.lastSent > earlier && requests.lastAnswered <= earlier;
-      return result === undefined && isUnanswered ? NO_ANSWER : result;
+      const hasWaited = kernel.now > startUs || requests.lastFailed > earlier;
+      return result === undefined && isUnanswered && hasWaited ? NO_ANSWER : result;
     };
   }
 }
