@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { FileError } from '../../framework/common/file-error.ts';
-import { readSource } from '../../framework/loader/user-code/node-source-text.ts';
-import { orFileError } from '../../framework/report/store/node-file-errors.ts';
+import { readText } from '../../framework/common/node-read-text.ts';
 
 /** The fields of a project's package.json that `init` changes. */
 export interface Manifest {
@@ -13,7 +12,7 @@ export interface Manifest {
 /** @throws FileError if the folder's package.json is missing or invalid */
 export function readManifest(folder: string): Manifest {
   const file = join(folder, 'package.json');
-  const text = orFileError(file, readSource, 'read');
+  const text = readText(file);
   try {
     return { ...(JSON.parse(text) as Manifest) };
   } catch (error) {

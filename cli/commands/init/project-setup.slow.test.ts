@@ -48,6 +48,21 @@ test("an older project loses its path to Faultlab, and keeps the user's addition
   expect(read('old/README.md').match(/## On another machine/g)).toHaveLength(1);
 });
 
+test('the text of files that are not in UTF-8 is kept', () => {
+  const project = join(root, 'encodings');
+  const file = (name: string): string => join(project, name);
+  mkdirSync(project);
+  writeFileSync(file('package.json'), '{"author":"René"}', 'latin1');
+  writeFileSync(file('README.md'), '# Café', 'latin1');
+  writeFileSync(file('.gitignore'), '\uFEFFrésumé', 'utf16le');
+  expect(() => setUpProject(project)).toThrow(/package\.json.*UTF-8/);
+  writeFileSync(file('package.json'), '{}');
+  setUpProject(project);
+
+  expect(readFileSync(file('README.md'), 'latin1')).toMatch(/^# Café\n[^]*On another machine/);
+  expect(read('encodings/.gitignore')).toBe('résumé\nnode_modules/\n.faultlab/\n');
+});
+
 test('a new repository is accepted, and keeps its README', () => {
   mkdirSync(join(root, 'repository/.git'), { recursive: true });
   writeFileSync(join(root, 'repository/README.md'), '# Mine');
