@@ -43,6 +43,13 @@ describe("a sweep of a user's scenario", () => {
     ]);
   });
 
+  test('skips the other scenarios with --bail', async () => {
+    expect(await sweep('wrong.ts correct.ts --bail')).toEqual([
+      1,
+      expect.not.stringContaining(' 0 seeds'),
+    ]);
+  });
+
   test.each(['wrong.ts --faults none', 'wrong.ts --latency 1ms', 'own-faults.ts'])(
     'does not search with %s',
     async (line) => {

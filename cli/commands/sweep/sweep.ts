@@ -82,15 +82,19 @@ async function sweepScenarios(
 ): Promise<number> {
   // Remove duplicates, because a second sweep of a scenario would overwrite the first.
   const named = [...new Set(await scenariosLike(words))];
-  if (options.vary !== undefined)
-    return await compare(named, options, jobOf(withSameSeeds(options))(), interrupted, reporter);
-  const newJob = jobOf(options);
+  const bail = new Bail(parseBail(options.bail));
+  if (options.vary !== undefined) {
+    const job = jobOf(withSameSeeds(options), bail)();
+    return await compare(named, options, job, interrupted, reporter);
+  }
+  const newJob = jobOf(options, bail);
   const isCounted = (options.seeds ?? options.count ?? options.duration) !== undefined;
-  const newSearchJob = isCounted ? newJob : jobOf({ ...options, count: String(SEARCH_SEEDS) });
+  const newSearchJob = isCounted
+    ? newJob
+    : jobOf({ ...options, count: String(SEARCH_SEEDS) }, bail);
   const scenarios = await skipIncompatible(named, words, options.impl, interrupted);
   await validateScenarios(scenarios, options, newJob(), interrupted);
   const exitCodes: number[] = [];
-  const { bail } = newJob();
   const sweeps = {
     jobs: workerCount(options, seedCount(newJob().range)),
     scenarios,
@@ -107,7 +111,7 @@ async function sweepScenarios(
   };
   for await (const { summary } of sweepEach(sweeps, interrupted, reporter)) {
     exitCodes.push(summary.exitCode);
-    if (bail?.isReached === true) break;
+    if (bail.isReached) break;
   }
   if (interrupted.aborted) exitCodes.push(ExitCode.interrupted);
   return worstExitCode(exitCodes);
@@ -176,8 +180,8 @@ async function skipIncompatible(
  * Validates the options, and returns a function that creates the job for one scenario. The time
  * limit of `--duration` starts when that function is called.
  */
-function jobOf(options: SweepCommandOptions): () => SweepJob {
-  const { duration, shard: which, bail, resume: isResumed, onlyFailed } = options;
+function jobOf(options: SweepCommandOptions, bail: Bail): () => SweepJob {
+  const { duration, shard: which, resume: isResumed, onlyFailed } = options;
   if (which !== undefined && (duration !== undefined || options.fresh === true)) {
     const other = duration === undefined ? '--fresh' : '--duration';
     throw new UsageError(
@@ -191,7 +195,6 @@ function jobOf(options: SweepCommandOptions): () => SweepJob {
   const whole = seedRange(options);
   const shard = which === undefined ? undefined : parseShard(which);
   const range = shard === undefined ? whole : seedsOfShard(whole, shard);
-  const sharedBail = new Bail(parseBail(bail));
   const forMs = duration === undefined ? Infinity : parseDuration(duration);
   return () => {
     return {
@@ -199,7 +202,7 @@ function jobOf(options: SweepCommandOptions): () => SweepJob {
       whole,
       shard,
       untilMs: performance.now() + forMs,
-      bail: sharedBail,
+      bail,
       isResumed: isResumed === true && onlyFailed !== true,
       explainsAfterCtrlC: options.watch !== true,
     };
