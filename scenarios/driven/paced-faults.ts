@@ -27,6 +27,8 @@ export class FaultPacer {
   private readonly faults: TestFaults;
   /** The faults whose time has come, but which still lack a node. */
   private readonly waiting = new Set<PacedFault>();
+  /** The faults whose nodes have never been seen to exist, each with its position. */
+  private readonly unseen = new Map<PacedFault, number>();
 
   constructor(session: Session) {
     this.session = session;
@@ -36,6 +38,7 @@ export class FaultPacer {
   start(given: readonly PacedFault[]): void {
     const { session, waiting } = this;
     const all = withIds(given);
+    for (const [i, fault] of all.entries()) this.unseen.set(fault, i);
     let returned = 0;
     const scheduleDue = (): void => {
       for (const fault of all.filter(({ afterCalls }) => afterCalls === returned))
@@ -46,6 +49,7 @@ export class FaultPacer {
     scheduleDue();
     session.onReturn = () => {
       returned++;
+      for (const fault of this.unseen.keys()) this.hasHolders(fault);
       scheduleDue();
     };
     // A call may need a node as soon as it exists, and be over before the next look.
@@ -59,6 +63,7 @@ export class FaultPacer {
     if (fault.atMs > 0) await t.sleep(fault.atMs);
     const dueMs = t.now();
     this.waiting.add(fault);
+    if (this.unseen.has(fault)) this.session.pacedWithoutNodes.add(this.unseen.get(fault)!);
     while (this.waiting.has(fault) && !this.tryToStart(fault)) {
       // The pauses grow, because a role such as `follower` of an only server never gets a holder.
       await t.sleep(Math.ceil(POLL_MS + (t.now() - dueMs) / 100));
@@ -71,7 +76,7 @@ export class FaultPacer {
     const { t } = session;
     const { afterCalls: _calls, atMs, untilMs, ...fault } = paced;
     if (session.hasEnded) return true;
-    if (!faults.hasHolders(fault)) return false;
+    if (!this.hasHolders(paced)) return false;
     this.waiting.delete(paced);
     const id = faults.inject('faults', fault);
     session.needNoEffect.add(id);
@@ -80,6 +85,14 @@ export class FaultPacer {
     const endMs = t.now() + untilMs - atMs + (downMs ?? 0);
     session.pacedUntilMs = Math.max(session.pacedUntilMs, endMs);
     this.inOwnEvent(() => t.sleep(untilMs - atMs).then(() => t.heal(id)));
+    return true;
+  }
+
+  /** Returns true if all nodes of a fault exist now, and records that they did. */
+  private hasHolders(fault: PacedFault): boolean {
+    if (!this.faults.hasHolders(fault)) return false;
+    this.session.pacedWithoutNodes.delete(this.unseen.get(fault) ?? -1);
+    this.unseen.delete(fault);
     return true;
   }
 

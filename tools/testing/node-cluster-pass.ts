@@ -6,7 +6,7 @@ import { unmetFault, type RunResult } from '../../framework/definitions/judge/re
 import { UsageError } from '../../framework/common/usage-error.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import type { Session } from '../../scenarios/driven/session.ts';
-import { isPaced, type ClusterOptions } from './cluster-plan.ts';
+import { generatedFaults, isPaced, type ClusterOptions } from './cluster-plan.ts';
 import { warnOfGaps, warnOnce } from './node-warning.ts';
 
 /**
@@ -28,9 +28,16 @@ export function reviewPass(
     warnOnce(text, `${lab} ${fault.split(' ')[0]}`);
   }
   const absent = [...session.roles].flatMap(([name, hasHadHolder]) => (hasHadHolder ? [] : name));
+  const unstarted = (options.faults ?? [])
+    .filter(isPaced)
+    .filter((one, i) => session.pacedWithoutNodes.has(i) && !generatedFaults.has(one))
+    .map(
+      (one) => `the fault ${JSON.stringify(one)} never started, because its nodes never existed`,
+    );
   // A body may cut a link only to show that nothing needs it, so a method's fault may be idle.
   return [
     ...ofOptions.map(unmetFault),
+    ...unstarted,
     ...absent.map((name) => `"${name}" never stood for a node; wait until a node has that role`),
     ...(run.result.heldInvariants?.length === 0 ? [noInvariantText(run.result)] : []),
   ];

@@ -8,6 +8,7 @@ import {
   type KvService,
   type PacedFault,
 } from './labs.ts';
+import { asWholeTest } from './whole-test.ts';
 
 const sample = (arbitrary: fc.Arbitrary<PacedFault[]>): PacedFault[][] =>
   fc.sample(arbitrary, { seed: 1, numRuns: 300 });
@@ -123,6 +124,23 @@ describe('a fault with afterCalls', () => {
     });
 
     await expect(body).resolves.toBeUndefined();
+  });
+
+  test.each(['follower', 'c1'])('is vacuous if %s never exists', async (node) => {
+    const faults: PacedFault[] = [{ ...crash, kind: 'pause', node }];
+
+    await expect(asWholeTest(() => run({ servers: 1, faults }))).rejects.toThrow(
+      new RegExp(`vacuous: the fault .*"${node}".* never started`),
+    );
+  });
+
+  test('may lack its nodes if it is generated', async () => {
+    const faults = sample(faultsFor('kvraft', { kinds: ['pause'] }))
+      .flat()
+      .filter((one) => one.kind === 'pause' && one.node === 'follower' && one.afterCalls === 0);
+
+    expect(faults).not.toEqual([]);
+    await asWholeTest(() => run({ servers: 1, faults }));
   });
 
   test('may come after the last call, without a warning or a vacuous test', async () => {

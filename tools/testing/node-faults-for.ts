@@ -6,6 +6,7 @@ import { unknownNameProblem } from '../../framework/definitions/define/needed.ts
 import { MAX_COVERED_DRIFT_PPM } from '../../framework/harness/experiment/fault-effects.ts';
 import { UsageError } from '../../framework/common/usage-error.ts';
 import type { PacedFault } from '../../scenarios/driven/paced-faults.ts';
+import { generatedFaults } from './cluster-plan.ts';
 import type { LabClusters } from './with-cluster.ts';
 
 type FastCheck = typeof import('fast-check');
@@ -124,7 +125,9 @@ export function faultsFor(
       upTo(fc, 50, 2500, 2500),
     )
     .map(([own, afterCalls, atMs, lastsMs]) => {
-      return { ...own, afterCalls, atMs, untilMs: atMs + Math.max(1, lastsMs) } as PacedFault;
+      const one = { ...own, afterCalls, atMs, untilMs: atMs + Math.max(1, lastsMs) } as PacedFault;
+      generatedFaults.add(one);
+      return one;
     });
   return fc.array(fc.noBias(fault), { maxLength: MAX_FAULTS, size: 'max' }).map(withinDrift);
 }
