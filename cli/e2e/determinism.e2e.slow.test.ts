@@ -2,10 +2,11 @@
  * Tests that each source of nondeterminism ("leak") in docs/determinism.md is reported with its
  * location and a remedy.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { testRegressions } from '../../tools/testing/node-regressions.ts';
 import { run } from '../testing/built-command.ts';
 
 const page = readFileSync(new URL('../../docs/determinism.md', import.meta.url), 'utf8');
@@ -141,6 +142,23 @@ test.each(LEAKS)('%s', async (command, source, said) => {
   writeFileSync(path.join(folder, file), source.trim());
   const { out, err } = await run(command.split(' '), { cwd: folder });
   for (const part of plain(said).split(' ... ')) expect(plain(out + err)).toContain(part);
+});
+
+test('a plan that fails only with --strict remembers that option', async () => {
+  const [, source] = LEAKS.find(([command]) => command.includes('changed.scenario.ts'))!;
+  const cwd = path.join(folder, 'strict');
+  mkdirSync(cwd);
+  writeFileSync(path.join(cwd, 'changed.ts'), source);
+  await run('shrink changed.ts --strict --save', { cwd });
+  const regressions = path.join(cwd, 'regressions');
+  const files = readdirSync(regressions, { recursive: true, encoding: 'utf8' });
+  const saved = path.join(
+    regressions,
+    files.find((name) => name.endsWith('.json'))!,
+  );
+
+  expect((await run(['run', saved], { cwd })).out).toMatch(/changed what it had\s+sent/);
+  await expect(testRegressions(regressions)).rejects.toThrow(/changed what it had\s+sent/);
 });
 
 test('the page quotes the message of the first leak', () => {

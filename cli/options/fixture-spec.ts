@@ -72,7 +72,7 @@ export function checkReference(
 
 /** Returns the description of the code that is saved in a plan. */
 export function planCode(
-  { scenario, packs, invariants, impl, reference, bug }: FixtureSpec,
+  { scenario, packs, invariants, impl, reference, bug, isStrict }: FixtureSpec,
   hash?: string,
 ): PlanCode {
   const scenarioFile = /\.[cm]?[jt]s$/i.test(scenario) ? userFile(scenario) : undefined;
@@ -84,6 +84,7 @@ export function planCode(
     impl: impl === undefined ? undefined : userFile(impl),
     ...(reference && { reference }),
     specimen: bug,
+    ...(isStrict === true && { isStrict }),
     hash,
   };
 }

@@ -113,12 +113,13 @@ export function subject(what: string, options: SubjectOptions): Subject {
   const locate = (path: string): string => fromHere(savedPath(path, file));
   rejectPlanOfCopy(plan, file);
   const code = codeOfPlan(plan, file, isOtherCode, warn);
-  const { scenarioFile, packs, invariants, impl, specimen: bug } = code;
+  const { scenarioFile, packs, invariants, impl, specimen: bug, isStrict } = code;
   return {
     scenario: scenarioFile ?? plan.scenario,
     choices: {
       pack: packs,
       invariants,
+      strict: isStrict,
       ...options,
       ...((options.impl ?? options.bug) === undefined && {
         impl,

@@ -1,6 +1,5 @@
 /** Lets a page change a finished run of a user's code. */
 import { namesFiles, type Plan } from '../../framework/definitions/define/plan.ts';
-import type { PlayedCode } from './played-code.ts';
 import type { CodePage } from './serve-code.ts';
 
 /** Returns true if a plan runs code that a browser does not have. */
@@ -11,13 +10,22 @@ export function hasUserCode({ code }: Plan): boolean {
 /** Describes the page that starts with a plan's run, and runs the same code for each change. */
 export function forkable(
   { code = {}, ...plan }: Plan,
-  settings: Pick<PlayedCode, 'isStrict' | 'hidesSource'>,
+  hidesSource: boolean,
 ): Pick<CodePage, 'code' | 'wanted' | 'opening'> {
-  const { impl, reference, packs, invariants, scenarioFile, specimen: bug } = code;
+  const { impl, reference, packs, invariants, scenarioFile, specimen: bug, isStrict } = code;
   const { scenario, seed, params, faults, experiment } = plan;
   const choices = experiment === undefined ? { params } : { experiment };
   return {
-    code: { ...settings, impl, reference, packs, invariants, scenarioFile, scenarioName: scenario },
+    code: {
+      hidesSource,
+      isStrict,
+      impl,
+      reference,
+      packs,
+      invariants,
+      scenarioFile,
+      scenarioName: scenario,
+    },
     wanted: scenario,
     opening: () => ({ recorded: { wish: { scenario, seed, bug, ...choices, plan }, faults } }),
   };

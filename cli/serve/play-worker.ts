@@ -163,7 +163,14 @@ class CodePlayer {
       monitor: isGo ? monitor : withRunLimit(monitor),
       judging,
     });
-    const { scenarioFile, packs: ownPacks, invariants, reference, hidesSource } = this.code;
+    const {
+      scenarioFile,
+      packs: ownPacks,
+      invariants,
+      reference,
+      isStrict,
+      hidesSource,
+    } = this.code;
     const isScenarioFile = scenarioFile !== undefined;
     return playedFixture(fixture, watch, {
       isScenarioFile,
@@ -175,6 +182,7 @@ class CodePlayer {
         impl,
         reference,
         specimen: bug,
+        isStrict,
       }),
     });
   }

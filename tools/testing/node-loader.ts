@@ -134,7 +134,7 @@ export async function loadScenario(file: string | URL, name?: string): Promise<S
 /** Returns what to load for a plan with this scenario and code. */
 export function specOf(
   scenarioName: string,
-  { scenarioFile, packs, invariants, impl, reference, specimen }: PlanCode,
+  { scenarioFile, packs, invariants, impl, reference, specimen, isStrict }: PlanCode,
 ): LoadSpec {
   return {
     scenario: scenarioFile ?? scenarioName,
@@ -144,6 +144,7 @@ export function specOf(
     impl,
     reference,
     bug: specimen,
+    isStrict,
   };
 }
 

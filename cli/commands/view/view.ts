@@ -215,11 +215,11 @@ async function showPage(
 
 function serveRun(
   { html, report, local }: ViewedRun,
-  { strict: isStrict, source, open = true }: ViewCommandOptions,
+  { source, open = true }: ViewCommandOptions,
   interrupted: AbortSignal,
 ): Promise<number> {
   if (local === undefined) return servePage(() => html, interrupted, open);
-  const played = forkable(report.plan!, { isStrict, hidesSource: source === false });
+  const played = forkable(report.plan!, source === false);
   return serveCode({ ...local, ...played }, interrupted, open);
 }
 

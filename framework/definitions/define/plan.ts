@@ -143,6 +143,8 @@ export interface PlanCode {
   readonly reference?: readonly string[] | undefined;
   /** The ID of the known bug that was enabled. Plan files of all versions use this key. */
   readonly specimen?: string | undefined;
+  /** True if the code ran with `--strict`. */
+  readonly isStrict?: boolean | undefined;
   /** True if a test passed the code under test as a value, and no file exports it. */
   readonly isInline?: boolean | undefined;
   /** The failed check, if only a test's copy of a lab's scenario fails it. */

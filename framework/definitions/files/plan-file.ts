@@ -106,6 +106,7 @@ const plan = z.strictObject({
       impl: z.string().optional(),
       reference: z.array(z.string()).optional(),
       specimen: z.string().optional(),
+      isStrict: z.boolean().optional(),
       isInline: z.boolean().optional(),
       checkOfCopy: z.string().optional(),
       hash: z.string().optional(),

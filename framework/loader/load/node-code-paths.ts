@@ -29,8 +29,8 @@ export function codeOfPlan(
         'test, or give the code with --impl, "layers" or "implementation".',
     );
   }
-  const { scenarioFile, packs, invariants } = code;
-  const wanted = isReplaced ? { scenarioFile, packs, invariants } : code;
+  const { scenarioFile, packs, invariants, isStrict } = code;
+  const wanted = isReplaced ? { scenarioFile, packs, invariants, isStrict } : code;
   const found = mapPaths(wanted, (path) => copiedPath(path, file) ?? savedPath(path, file));
   const { scenarioFile: path } = found;
   if (path === undefined || existsSync(userFile(path))) return found;
@@ -169,6 +169,7 @@ function mapPaths(code: PlanCode, map: (path: string) => string): PlanCode {
     impl: impl && map(impl),
     ...(reference && { reference }),
     specimen,
+    ...(code.isStrict === true && { isStrict: true }),
     isInline,
     ...(checkOfCopy !== undefined && { checkOfCopy }),
   };
