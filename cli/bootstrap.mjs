@@ -13,7 +13,7 @@ import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { builderProblem, viteProblem, vitestProblem } from './build/problems.cjs';
+import { builderProblem, isInstalled, viteProblem, vitestProblem } from './build/problems.cjs';
 
 const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 const tsc = path.join(root, 'node_modules', 'typescript', 'bin', 'tsc');
@@ -102,37 +102,6 @@ function installIfNeeded(cwd = root) {
     ? spawnSync(process.execPath, [npm, ...args], { cwd, stdio: 'inherit' })
     : spawnSync(`npm ${args.join(' ')}`, { cwd, stdio: 'inherit', shell: true });
   if (result.status !== 0) throw new Stop('npm ci failed; see its output above.');
-}
-
-/**
- * Returns true if node_modules matches package-lock.json, using npm's own lock file in
- * node_modules. It compares contents instead of times, because a git checkout touches every file.
- * @type {(folder: string) => boolean}
- */
-function isInstalled(folder) {
-  const wanted = readLock(path.join(folder, 'package-lock.json'));
-  const present = readLock(path.join(folder, 'node_modules', '.package-lock.json'));
-  if (wanted === undefined) throw new Stop('package-lock.json is missing or broken.');
-  if (present === undefined) return false;
-  // npm has left out Vite's native package if an earlier Node.js was not supported.
-  const native = `@rolldown/binding-${process.platform}-${process.arch}`;
-  const hasNative = (/** @type {object} */ lock) =>
-    Object.keys(lock).some((name) => name.includes(native));
-  if (viteProblem() === undefined && hasNative(wanted) && !hasNative(present)) return false;
-  return Object.entries(wanted).every(([name, entry]) => {
-    if (name === '') return true;
-    const found = present[name];
-    return found === undefined ? entry.optional === true : found.version === entry.version;
-  });
-}
-
-/** @type {(file: string) => Record<string, { version: string, optional?: boolean }> | undefined} */
-function readLock(file) {
-  try {
-    return JSON.parse(fs.readFileSync(file, 'utf8')).packages;
-  } catch {
-    return undefined;
-  }
 }
 
 // --- build --------------------------------------------------------------------------------------

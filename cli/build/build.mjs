@@ -9,7 +9,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { folders } from '../folders.mjs';
 import { claim, claimants } from './claims.cjs';
-import { builderProblem, viteProblem } from './problems.cjs';
+import { builderProblem, isInstalled, viteProblem } from './problems.cjs';
 import * as records from './records.cjs';
 
 const { dist, hashOf, root } = records;
@@ -237,7 +237,7 @@ try {
   cleanUp();
 } catch (error) {
   const { code, message } = /** @type {NodeJS.ErrnoException} */ (error);
-  const isMissing = String(code).endsWith('MODULE_NOT_FOUND');
+  const isMissing = String(code).endsWith('MODULE_NOT_FOUND') || !isInstalled(root);
   process.stderr.write(`${message}\n${isMissing ? `Run "npm install" in ${root}\n` : ''}`);
   process.exitCode = 1;
 }

@@ -1,6 +1,8 @@
 'use strict';
 // Describes why a clone cannot be built. It is loaded before any dependency is installed.
 
+const fs = require('node:fs');
+const path = require('node:path');
 const { root } = require('./records.cjs');
 
 /**
@@ -41,4 +43,34 @@ function builderProblem({ status, signal, error }) {
   return status === 1 ? 'see the error above' : `the builder exited with code ${status}`;
 }
 
-module.exports = { viteProblem, vitestProblem, builderProblem };
+/**
+ * Returns true if node_modules matches package-lock.json, using npm's own lock file in
+ * node_modules. It compares contents instead of times, because a git checkout touches every file.
+ * @type {(folder: string) => boolean}
+ */
+function isInstalled(folder) {
+  const wanted = readLock(path.join(folder, 'package-lock.json'));
+  const present = readLock(path.join(folder, 'node_modules', '.package-lock.json'));
+  if (wanted === undefined || present === undefined) return false;
+  // npm has left out Vite's native package if an earlier Node.js was not supported.
+  const native = `@rolldown/binding-${process.platform}-${process.arch}`;
+  const hasNative = (/** @type {object} */ lock) =>
+    Object.keys(lock).some((name) => name.includes(native));
+  if (viteProblem() === undefined && hasNative(wanted) && !hasNative(present)) return false;
+  return Object.entries(wanted).every(([name, entry]) => {
+    if (name === '') return true;
+    const found = present[name];
+    return found === undefined ? entry.optional === true : found.version === entry.version;
+  });
+}
+
+/** @type {(file: string) => Record<string, { version: string, optional?: boolean }> | undefined} */
+function readLock(file) {
+  try {
+    return JSON.parse(fs.readFileSync(file, 'utf8')).packages;
+  } catch {
+    return undefined;
+  }
+}
+
+module.exports = { viteProblem, vitestProblem, builderProblem, isInstalled };

@@ -157,6 +157,19 @@ test('a stale clone without its dependencies gets no verdict', async () => {
   expect(err).toContain('Run "npm install"');
 });
 
+test('after a merge that adds a dependency, the command says how to install it', async () => {
+  edit(
+    'kvsrv/server-rules.ts',
+    'export const serverRules',
+    "import 'added'; export const serverRules",
+  );
+  const entry = '"node_modules/acorn": {';
+  edit('package-lock.json', entry, `"node_modules/added": { "version": "1.0.0" }, ${entry}`);
+  const { code, err } = await faultlab('run kv');
+  expect(code).toBe(64);
+  expect(err).toMatch(/Could not resolve "added"[^]*Run "npm install"/);
+});
+
 test('the command after an interrupted build runs the edit', async () => {
   const line = breakLab('kvsrv');
   const { child } = start('cli/build/build.mjs command');
