@@ -148,6 +148,29 @@ test('a sweep that was killed before it saved anything starts again', async () =
   }
 });
 
+test('a sweep of another release is left for that release to finish', async () => {
+  await on('a', 'sweep lock/chaos --count 1');
+  const file = path.join(root, 'a', FILE);
+  const old = readFileSync(file, 'utf8').replace(/"faultlab":"[^"]*"/, '"faultlab":"0.20.0"');
+  writeFileSync(file, old);
+  const { code, err } = await on('a', 'sweep lock/chaos --count 1 --resume');
+
+  expect(code).toBe(64);
+  expect(err).toMatch(/started with Faultlab 0\.20\.0, .* Finish it with that version/);
+  expect(readFileSync(file, 'utf8')).toBe(old);
+});
+
+test('--only-failed names the release in which the same command had other defaults', async () => {
+  await on('a', 'sweep lock/chaos --count 1');
+  const file = path.join(root, 'a', FILE);
+  const old = readFileSync(file, 'utf8').replace(/"faultlab":"[^"]*"/, '"faultlab":"0.20.0"');
+  writeFileSync(file, old.replace(/"settings":"\w+"/, '"settings":"000000000000"'));
+  const { code, err } = await on('a', 'sweep lock/chaos --only-failed');
+
+  expect(code).toBe(64);
+  expect(err).toContain('other defaults in Faultlab 0.20.0');
+});
+
 test('a sweep that cannot be resumed is reported before any other is resumed', async () => {
   await on('a', 'sweep kv/chaos --count 1');
   const before = kept('a/.faultlab/kv/chaos/sweep.jsonl');

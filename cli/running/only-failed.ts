@@ -46,6 +46,11 @@ export function lastFailures(header: SweepHeader): LastFailures | undefined {
   // A fix may be in a copy of the file, but that copy does not inherit the original's passes.
   const isCopy = rounds.length > 0 && !dropsCode(last, header);
   const command = ['sweep', last.target, ...last.options].join(' ');
+  if (last.settings !== header.settings && last.faultlab !== header.faultlab)
+    throw new UsageError(
+      '--only-failed: the last sweep had other options, or other defaults in Faultlab ' +
+        `${last.faultlab}. Replay its failures, or run it again: ${command}`,
+    );
   if (last.settings !== header.settings || (isOtherCode && !isCopy))
     throw new UsageError(`--only-failed needs the same options as the last sweep: ${command}`);
   const lost = rounds

@@ -21,7 +21,13 @@ export function earlierSweep(
   const [first] = saved;
   const same = saved.find((one) => differences(one.header, header).length === 0);
   if (same !== undefined || first === undefined) return same;
-  const { build, code, otherTests } = first.header;
+  const { faultlab, build, code, otherTests } = first.header;
+  if (faultlab !== header.faultlab)
+    throw new FileError(
+      first.path,
+      `cannot be resumed because it was started with Faultlab ${faultlab}, whose seeds may give ` +
+        'other runs. Finish it with that version, or omit --resume to start again.',
+    );
   const isEdited =
     isChanged(build, header.build) ||
     isChanged(code, header.code) ||
