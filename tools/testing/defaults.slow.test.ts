@@ -134,6 +134,21 @@ describe('a Node.js program', () => {
     const faults = fault && [{ id: 'fault', node: 'node', ...fault } as FaultAction];
     expect(await verdictOf(running(name), faults)).toBe('pass');
   });
+
+  test('may end under a fault of a disk that it shares with another node', async () => {
+    const sharing = defineScenario({
+      name: 'sharing',
+      description: 'two nodes share a disk',
+      setup(t) {
+        t.addNode('node', nodeProgram(file('writes.mjs')), { disk: 'shared' });
+        t.addNode('other', () => {}, { disk: 'shared' });
+      },
+      run: (t) => t.sleep(100),
+    });
+    const full = { id: 'full', kind: 'disk-full', node: 'other', atMs: 5 } as FaultAction;
+
+    expect(await verdictOf(sharing, [full])).toBe('pass');
+  });
 });
 
 describe('t.record', () => {
