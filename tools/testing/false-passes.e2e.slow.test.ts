@@ -302,6 +302,14 @@ test.each(['grade code.js --lab 2', 'suite --impl code.js --lab 2'])(
   },
 );
 
+test('a field that only resembles another passes once it has an initial value', async () => {
+  const scenario: Edit = ["get('count')", "get('counts')"];
+  const code: Edit = ['count: 1', 'count: 1, counts: 1'];
+
+  expect((await LIBRARY.overSeeds!({ scenario })).text).toContain('publish an initial value');
+  expect((await LIBRARY.overSeeds!({ scenario, code })).hasPassed).toBe(true);
+});
+
 describe('a test without faults', () => {
   const scenario: Edit = [/world: .*/, ''];
   const late = [{ id: 'late', kind: 'crash', node: 'server', atMs: 9000 }];

@@ -138,7 +138,10 @@ export class PassEvidence {
       const intended = intendedName(field, known);
       const isNumbered = intended?.replaceAll(/\d/g, '') === field.replaceAll(/\d/g, '');
       if (intended === undefined || isNumbered) return [];
-      return `no node passed "${field}" to env.show; did you mean "${intended}"?`;
+      return (
+        `no node passed "${field}" to env.show; did you mean "${intended}"? ` +
+        'If not, publish an initial value for it'
+      );
     });
   }
 
