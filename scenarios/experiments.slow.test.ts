@@ -180,6 +180,15 @@ describe('a pass', () => {
     });
   });
 
+  test.for([
+    ['s0=-500ms', 'pass'],
+    ['leader=-500ms@1ms', 'vacuous'],
+  ])('of code that never reads the wall clock makes --clock %s %s', async ([clock, verdict]) => {
+    const { result } = await runExperiment('raft', { time: '1s', clock });
+
+    expect(summarise('raft', [result], [], false).verdict).toBe(verdict);
+  });
+
   test('is vacuous in a sweep if the load ends before most faults start', async () => {
     const params = { chaosMs: 600_000, operations: 2 };
     const results = [];

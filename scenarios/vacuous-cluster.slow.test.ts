@@ -35,6 +35,14 @@ test('a fault of the options must have an effect in one run of the test', async 
   expect(await outcomeOf(lasting(1), lasting(3000))).toBe('pass');
 });
 
+test('code may be immune to a clock offset', async () => {
+  const skewed = (clock: string): Promise<string> =>
+    outcomeOf(() => withCluster('raft', { clock }, (cluster) => cluster.sleep(100)));
+
+  expect(await skewed('s0=-500ms')).toBe('pass');
+  expect(await skewed('s0=-500ms@2s')).toContain('vacuous');
+});
+
 test('a fault that the body starts may be idle', async () => {
   const body = (cluster: RaftCluster): unknown => cluster.cut('s0', 's1');
   expect(await outcomeOf(() => withCluster('raft', {}, body))).toBe('pass');

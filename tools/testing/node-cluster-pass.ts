@@ -2,6 +2,7 @@
 import { describeFault, type FaultAction } from '../../sim/index.ts';
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { idleNamedFaults } from '../../framework/harness/experiment/named-faults.ts';
+import { mayBeIgnored } from '../../framework/definitions/judge/idle-reason.ts';
 import { unmetFault, type RunResult } from '../../framework/definitions/judge/result.ts';
 import { UsageError } from '../../framework/common/usage-error.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
@@ -67,7 +68,7 @@ function idleFaultsOf(
   const listed = given.filter((one) => !isPaced(one));
   // Among the many short runs of a property, a random loss is bound to spare some.
   const unchanged = plan.faults.filter(
-    (one) => !('ppm' in one) && ineffectiveFaults?.includes(one.id),
+    (one) => !('ppm' in one) && !mayBeIgnored(one) && ineffectiveFaults?.includes(one.id),
   );
   const idleIds = [...idleFaults, ...unchanged.map(({ id }) => id)];
   const describeIdle = (faults: readonly FaultAction[]): string[] =>

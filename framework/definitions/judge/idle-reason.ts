@@ -32,6 +32,14 @@ export function idleReason(
     : undefined;
 }
 
+/**
+ * Returns true if a fault tests its target without changing the run. Code that never reads the wall
+ * clock is immune to an offset, and a test may be meant to show that.
+ */
+export function mayBeIgnored({ kind }: FaultAction): boolean {
+  return kind === 'clock';
+}
+
 /** Says why a fault that has met a message or a node has changed nothing. */
 export function unchangedReason(action: FaultAction): string | undefined {
   return factsOf(action.kind).whyUnchanged;

@@ -5,7 +5,11 @@ import type { CommandOverrides } from '../../../harness/run/make-plan.ts';
 import type { Run } from '../../../harness/run/run-plan.ts';
 import { idleNamedFaults } from '../../../harness/experiment/named-faults.ts';
 import { isTimed } from '../../../harness/experiment/settings.ts';
-import { idleReason, unchangedReason } from '../../../definitions/judge/idle-reason.ts';
+import {
+  idleReason,
+  mayBeIgnored,
+  unchangedReason,
+} from '../../../definitions/judge/idle-reason.ts';
 
 type Outcome = Pick<Run, 'plan' | 'result' | 'idleFaults' | 'ineffectiveFaults' | 'impact'>;
 
@@ -24,17 +28,20 @@ export function coverageOf(
   const { jobEndMs = Infinity } = run.impact ?? {};
   const late = run.plan.faults.filter(({ atMs }) => atMs > jobEndMs).map(({ id }) => id);
   const ineffective = [...new Set([...(run.ineffectiveFaults ?? run.idleFaults), ...late])];
-  const idleFaults = [
-    ...ineffective.filter((id) => faults?.some((one) => one.id === id)),
-    ...(experiment?.faults[0] === undefined ? [] : idleNamedFaults(named, ineffective)),
+  const namesOf = (ids: readonly string[]): string[] => [
+    ...ids.filter((id) => faults?.some((one) => one.id === id)),
+    ...(experiment?.faults[0] === undefined ? [] : idleNamedFaults(named, ids)),
   ];
+  const idleFaults = namesOf(ineffective);
   const isUndisturbed = run.impact?.isUndisturbed === true && (isOwnLoad || isChangedLab);
   const missing = [...late, ...run.idleFaults.filter((id) => !isChance(id, run))];
   const unmatched = idleFaults.filter((id) => missing.includes(id) && !id.includes(' random'));
+  const ignorable = run.plan.faults.filter(mayBeIgnored).map(({ id }) => id);
+  const untested = ineffective.filter((id) => missing.includes(id) || !ignorable.includes(id));
   const { unmet = [], neverMet = [], verdict } = run.result;
   const isMissed = idleFaults.length > 0 && verdict === 'pass';
   return {
-    ...(isMissed && { unmet: [...unmet, ...idleFaults.map(unmetFault)] }),
+    ...(isMissed && { unmet: [...unmet, ...namesOf(untested).map(unmetFault)] }),
     ...(isMissed && { neverMet: [...neverMet, ...unmatched.map(unmetFault)] }),
     // A probe is calibrated for its scenario's own sizes and faults. Others may never reach it.
     ...((experiment !== undefined || isChangedLab) && { awaited: [] }),
