@@ -104,7 +104,7 @@ test.each<[string, Store]>([
   ],
 ])('data in %s does not pass', async (_, store) => {
   expect(await outcomeOf(store)).toMatch(
-    /store has restarted.* variable _?data \(.*store.scenario.mjs:3:\d+\).*Declare/,
+    /store has restarted.* variable _?data \(.*store.scenario.mjs:3:\d+\).*seems to have.*Declare/,
   );
 });
 

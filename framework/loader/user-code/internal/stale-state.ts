@@ -167,8 +167,9 @@ function toucherOf(variables: readonly ModuleVariable[]): Touch {
     const { where } = variables.find((one) => one.name === name)!;
     run.refusePass(
       `${env.id} has restarted, and reads the module-level variable ${name} (${where}), which it ` +
-        'changed before its crash. A real crash would lose that change. Declare the variable in ' +
-        'the function that starts the node, or in setup() if only your checks need it.',
+        'seems to have changed before its crash. A real crash would lose that change. Declare ' +
+        'the variable in the function that starts the node, or in setup() if only your checks ' +
+        'need it.',
     );
   };
 }
