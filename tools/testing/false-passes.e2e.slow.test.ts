@@ -306,8 +306,8 @@ test('a field that only resembles another passes once it has an initial value', 
   const scenario: Edit = ["get('count')", "get('counts')"];
   const code: Edit = ['count: 1', 'count: 1, counts: 1'];
 
-  expect((await LIBRARY.overSeeds!({ scenario })).text).toContain('publish an initial value');
-  expect((await LIBRARY.overSeeds!({ scenario, code })).hasPassed).toBe(true);
+  expect((await LIBRARY['overSeeds']!({ scenario })).text).toContain('publish an initial value');
+  expect((await LIBRARY['overSeeds']!({ scenario, code })).hasPassed).toBe(true);
 });
 
 describe('a test without faults', () => {
