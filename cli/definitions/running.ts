@@ -45,7 +45,7 @@ export function addSweep(root: Command): void {
     .command('sweep')
     .description('run many seeds and report the ones that fail')
     .argument('<scenario...>', `${SCENARIO}; or a quoted pattern such as 'raft/*'`);
-  withSeedRange(command, "1..100, or 1..10 if your scenario's faults are searched")
+  withSeedRange(command, "1..100, or 1..10 if your scenario's faults are searched by default")
     .option('--duration <time>', 'run each scenario for this long: 500ms, 60s, 5m, 1h')
     .option('--fresh', 'use new seeds, by giving them a random prefix')
     .option('--jobs <n>', JOBS)
