@@ -1,6 +1,5 @@
 import {
   leaderSearch,
-  type LeaderSearch,
   type LeaderSearchRules,
   replicatedClerkPorts,
   replicatedClerkRules,
@@ -35,13 +34,11 @@ export const groupClerkPorts: GroupClerkPorts = {
 export type GroupClerkRules = LeaderSearchRules;
 
 /** Builds the clerk for one group. It remembers the group's leader between requests. */
-export function groupClerk(
-  rules: GroupClerkRules,
-  ports: GroupClerkPorts,
-  search: LeaderSearch = leaderSearch,
-): MakeGroupClerk {
+export function groupClerk(rules: GroupClerkRules, ports: GroupClerkPorts): MakeGroupClerk {
   const make: MakeGroupClerk = (env, servers) => {
-    const askLeader = search(env, servers.length, rules, (rounds) => ports.pause(env, rounds));
+    const askLeader = leaderSearch(env, servers.length, rules, (rounds) =>
+      ports.pause(env, rounds),
+    );
     const ask = <R>(method: Method, args: unknown, givesUp: GivesUp): Promise<Tried<R>> =>
       askLeader((i) => ports.call(servers[i]!, method, args), givesUp);
     return {
@@ -52,7 +49,7 @@ export function groupClerk(
       deleteShard: (args, givesUp = never) => ask('deleteShard', args, givesUp),
     };
   };
-  return rebuildable(make, groupClerk, { rules, ports, search });
+  return rebuildable(make, groupClerk, { rules, ports });
 }
 
 /** Creates the reference clerk that sends requests to the servers of one shard group. */

@@ -1,6 +1,5 @@
 import { answerRequestVote, startElection, voteAnswered, voteIsDurable } from './election.ts';
 import type { Effects } from './effects.ts';
-import { flowControl } from './flow.ts';
 import type { Input } from './input.ts';
 import {
   answerAppendEntries,
@@ -33,7 +32,7 @@ export class Core {
   }
 
   step(input: Input): Effects {
-    const step = new Step(this.state, this.rules, flowControl);
+    const step = new Step(this.state, this.rules);
     dispatch(step, input);
     return step.effects();
   }

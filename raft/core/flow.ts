@@ -1,7 +1,7 @@
 import { lastIndexOf, type LeaderArgs } from './messages.ts';
 import { sendEntries, sendSnapshot } from './sending.ts';
 import type { Flow, Progress } from './state.ts';
-import type { FlowControl, Step } from './step.ts';
+import type { Step } from './step.ts';
 
 /**
  * Flow control, which the paper leaves open. A leader has at most one transfer in flight to each
@@ -33,65 +33,73 @@ export const FIRST_FLOW: Omit<Progress, 'nextIndex' | 'matchIndex'> = {
   misses: 0,
 };
 
-export const flowControl: FlowControl = {
-  heartbeat(step, to) {
-    const follower = step.state.progress[to]!;
-    // A heartbeat counts as missed until the follower replies.
-    countMiss(follower);
-    if (follower.flow === 'sending') retryOrProbe(follower);
-    if (follower.flow === 'snapshot' && ++follower.snapshotBeats! > SNAPSHOT_BEATS) {
-      retryOrProbe(follower);
-    }
-    if (!this.sendMore(step, to)) this.sendEmpty(step, to);
-  },
-
-  sendMore(step, to) {
-    const { log, progress } = step.state;
-    const follower = progress[to]!;
-    if (follower.flow !== 'idle' || follower.nextIndex > log.lastIndex) return false;
-    if (follower.nextIndex <= log.snapshotIndex) startSnapshot(step, to);
-    else startBatch(step, to);
-    return true;
-  },
-
-  sendEmpty(step, to) {
-    const { log, progress } = step.state;
-    const { sendingTo, nextIndex } = progress[to]!;
-    // During a transfer, the follower accepts this request only if the transfer has arrived.
-    sendEntries(step, to, Math.max(sendingTo ?? nextIndex - 1, log.snapshotIndex), []);
-  },
-
-  accepted(step, to, args, diskBeats = 0) {
-    const follower = step.state.progress[to]!;
-    if (concernsTransfer(follower, args)) {
-      // If at most one heartbeat has passed without a reply, the link has room for a larger batch.
-      // Heartbeats during the follower's save do not count, since larger batches help a slow disk.
-      if (follower.misses - diskBeats <= 1) {
-        follower.maxBatchBytes = Math.max(follower.maxBatchBytes, 2 * follower.batchBytes);
-      }
-      enter(follower, 'idle');
-    }
-    follower.misses = 0;
-  },
-
-  rejected(step, to, args, nextIndex = Infinity) {
-    const follower = step.state.progress[to]!;
-    const isLost = follower.flow === 'probing' && concernsTransfer(follower, args);
-    const startsTooLate = follower.flow !== 'snapshot' && nextIndex < follower.nextIndex;
-    if (isLost || startsTooLate) enter(follower, 'idle');
-    follower.nextIndex = Math.min(follower.nextIndex, nextIndex);
-    follower.misses = 0;
-    this.sendMore(step, to);
-  },
-
-  failed(step, to, args) {
-    const follower = step.state.progress[to]!;
-    countMiss(follower);
-    if (lastIndexOf(args) !== follower.sendingTo || follower.misses >= MAX_MISSES) return;
+/** Sends a request even if the follower lacks nothing, so that it starts no election (§5.2). */
+export function heartbeat(step: Step, to: number): void {
+  const follower = step.state.progress[to]!;
+  // A heartbeat counts as missed until the follower replies.
+  countMiss(follower);
+  if (follower.flow === 'sending') retryOrProbe(follower);
+  if (follower.flow === 'snapshot' && ++follower.snapshotBeats! > SNAPSHOT_BEATS) {
     retryOrProbe(follower);
-    if (follower.flow === 'probing') this.sendEmpty(step, to);
-  },
-};
+  }
+  if (!sendMore(step, to)) sendEmpty(step, to);
+}
+
+/** Sends an idle follower the next part of what it lacks. Returns true if it sent a request. */
+export function sendMore(step: Step, to: number): boolean {
+  const { log, progress } = step.state;
+  const follower = progress[to]!;
+  if (follower.flow !== 'idle' || follower.nextIndex > log.lastIndex) return false;
+  if (follower.nextIndex <= log.snapshotIndex) startSnapshot(step, to);
+  else startBatch(step, to);
+  return true;
+}
+
+export function sendEmpty(step: Step, to: number): void {
+  const { log, progress } = step.state;
+  const { sendingTo, nextIndex } = progress[to]!;
+  // During a transfer, the follower accepts this request only if the transfer has arrived.
+  sendEntries(step, to, Math.max(sendingTo ?? nextIndex - 1, log.snapshotIndex), []);
+}
+
+/** Handles an accepted request, whose save has taken `diskBeats` heartbeat intervals. */
+export function accepted(step: Step, to: number, args: LeaderArgs, diskBeats: number = 0): void {
+  const follower = step.state.progress[to]!;
+  if (concernsTransfer(follower, args)) {
+    // If at most one heartbeat has passed without a reply, the link has room for a larger batch.
+    // Heartbeats during the follower's save do not count, since larger batches help a slow disk.
+    if (follower.misses - diskBeats <= 1) {
+      follower.maxBatchBytes = Math.max(follower.maxBatchBytes, 2 * follower.batchBytes);
+    }
+    enter(follower, 'idle');
+  }
+  follower.misses = 0;
+}
+
+/** Backs up to `nextIndex` and retries (§5.3). The index is omitted for a stale rejection. */
+export function rejected(
+  step: Step,
+  to: number,
+  args: LeaderArgs,
+  nextIndex: number = Infinity,
+): void {
+  const follower = step.state.progress[to]!;
+  const isLost = follower.flow === 'probing' && concernsTransfer(follower, args);
+  const startsTooLate = follower.flow !== 'snapshot' && nextIndex < follower.nextIndex;
+  if (isLost || startsTooLate) enter(follower, 'idle');
+  follower.nextIndex = Math.min(follower.nextIndex, nextIndex);
+  follower.misses = 0;
+  sendMore(step, to);
+}
+
+/** Handles a call that ended without a reply. Its request may still have arrived. */
+export function failed(step: Step, to: number, args: LeaderArgs): void {
+  const follower = step.state.progress[to]!;
+  countMiss(follower);
+  if (lastIndexOf(args) !== follower.sendingTo || follower.misses >= MAX_MISSES) return;
+  retryOrProbe(follower);
+  if (follower.flow === 'probing') sendEmpty(step, to);
+}
 
 /** "If last log index >= nextIndex for a follower: send AppendEntries" (Figure 2, leaders). */
 function startBatch(step: Step, to: number): void {

@@ -1,4 +1,5 @@
 import type { Command } from '../contract.ts';
+import * as flow from './flow.ts';
 import type { AppendEntriesArgs, AppendEntriesReply } from './messages.ts';
 import type { Step } from './step.ts';
 import { adoptTerm, handleReplyTerm, restartTimerOn, stepDown } from './terms.ts';
@@ -15,14 +16,14 @@ export function start(step: Step, command: Command): void {
   if (!isLeader) return;
   log.append([{ term, command }]);
   step.logChanged(index);
-  for (let to = 0; to < state.size; to++) if (to !== state.me) step.flow.sendMore(step, to);
+  for (let to = 0; to < state.size; to++) if (to !== state.me) flow.sendMore(step, to);
 }
 
 /** Sends every follower a heartbeat (§5.2). */
 export function broadcast(step: Step): void {
   const { state } = step;
   if (state.role !== 'leader') return;
-  for (let to = 0; to < state.size; to++) if (to !== state.me) step.flow.heartbeat(step, to);
+  for (let to = 0; to < state.size; to++) if (to !== state.me) flow.heartbeat(step, to);
 }
 
 export function answerAppendEntries(step: Step, args: AppendEntriesArgs): void {
@@ -57,7 +58,7 @@ export function entriesAnswered(
   args: AppendEntriesArgs,
   reply: AppendEntriesReply | undefined,
 ): void {
-  const { state, rules, flow } = step;
+  const { state, rules } = step;
   const progress = handleReplyTerm(step, from, args, reply);
   if (progress === undefined) return;
   if (reply === undefined) return flow.failed(step, from, args);
@@ -116,7 +117,7 @@ function advanceCommitIndex(step: Step): void {
  * follower gets the index with its next entries, or after it has acknowledged them.
  */
 function announceCommit(step: Step, to: number): void {
-  const { state, rules, flow } = step;
+  const { state, rules } = step;
   if (rules.announcesCommit?.(state) !== true || to === state.me) return;
   if (state.progress[to]!.matchIndex === state.log.lastIndex) flow.sendEmpty(step, to);
 }

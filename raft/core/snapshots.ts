@@ -1,3 +1,4 @@
+import * as flow from './flow.ts';
 import type { InstallSnapshotArgs, InstallSnapshotReply } from './messages.ts';
 import type { Step } from './step.ts';
 import { adoptTerm, handleReplyTerm, restartTimerOn, stepDown } from './terms.ts';
@@ -39,7 +40,7 @@ export function snapshotAnswered(
   args: InstallSnapshotArgs,
   reply: InstallSnapshotReply | undefined,
 ): void {
-  const { state, rules, flow } = step;
+  const { state, rules } = step;
   const progress = handleReplyTerm(step, from, args, reply);
   if (progress === undefined) return;
   if (reply === undefined) return flow.failed(step, from, args);

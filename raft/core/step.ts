@@ -1,25 +1,10 @@
 import type { ApplyMessage, StartResult } from '../contract.ts';
 import type { Changes, Effects } from './effects.ts';
-import type { LeaderArgs, Method, Request, Rpcs } from './messages.ts';
+import type { Method, Request, Rpcs } from './messages.ts';
 import type { Rules } from './rules.ts';
 import type { State } from './state.ts';
 
 const NONE: readonly never[] = [];
-
-/** Decides what a leader sends to the follower `to`, and when. flow.ts implements it. */
-export interface FlowControl {
-  /** Sends a request even if the follower lacks nothing, so that it starts no election (§5.2). */
-  heartbeat(step: Step, to: number): void;
-  /** Sends an idle follower the next part of what it lacks. Returns true if it sent a request. */
-  sendMore(step: Step, to: number): boolean;
-  sendEmpty(step: Step, to: number): void;
-  /** Handles an accepted request, whose save has taken `diskBeats` heartbeat intervals. */
-  accepted(step: Step, to: number, args: LeaderArgs, diskBeats?: number): void;
-  /** Backs up to `nextIndex` and retries (§5.3). The index is undefined for a stale rejection. */
-  rejected(step: Step, to: number, args: LeaderArgs, nextIndex?: number): void;
-  /** Handles a call that ended without a reply. Its request may still have arrived. */
-  failed(step: Step, to: number, args: LeaderArgs): void;
-}
 
 /**
  * The context in which the Raft core handles one input. It holds the server's state and the
@@ -28,7 +13,6 @@ export interface FlowControl {
 export class Step {
   readonly state: State;
   readonly rules: Rules;
-  readonly flow: FlowControl;
   reply: Rpcs[Method]['reply'] | undefined = undefined;
   started: StartResult | undefined = undefined;
   resetElectionTimer = false;
@@ -40,10 +24,9 @@ export class Step {
   private changedFrom: number | undefined = undefined;
   private snapshot: string | undefined = undefined;
 
-  constructor(state: State, rules: Rules, flow: FlowControl) {
+  constructor(state: State, rules: Rules) {
     this.state = state;
     this.rules = rules;
-    this.flow = flow;
   }
 
   send(request: Request): void {

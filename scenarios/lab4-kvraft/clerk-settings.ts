@@ -1,6 +1,6 @@
 /** Applies a run's settings to the reference clerks of labs 4 and 5. */
 import type { Tester } from '../../framework/definitions/define/tester.ts';
-import type { LeaderSearch, ReplicatedClerkRules } from '../../kvsrv/index.ts';
+import type { ReplicatedClerkRules } from '../../kvsrv/index.ts';
 import { CALL_TIMEOUT_MS, callWithin } from '../../kvsrv/replicated/clerk.ts';
 import type { PortTimes, Rebuildable } from '../../raft/factory.ts';
 import type { groupClerk, GroupClerkPorts } from '../../shardkv/index.ts';
@@ -16,7 +16,7 @@ type Run = Pick<Tester<unknown, unknown>, 'world' | 'params'>;
 
 /** A factory that `groupClerk` has built, or `replicatedKvClerk`, which takes the same parts. */
 type BuiltClerk = Rebuildable<
-  { rules: ReplicatedClerkRules; ports: GroupClerkPorts; search: LeaderSearch },
+  { rules: ReplicatedClerkRules; ports: GroupClerkPorts },
   typeof groupClerk
 >;
 
@@ -55,6 +55,5 @@ export function plannedClerk<Make extends object>(t: Run, make: Make): Make {
   return make.build(
     make.rules,
     clerkTimeoutMs === undefined ? make.ports : { ...make.ports, call: callWithin(clerkTimeoutMs) },
-    make.search,
   ) as Make;
 }

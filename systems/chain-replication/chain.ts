@@ -58,11 +58,6 @@ export interface ChainRules {
    * §2.3). `isDirty` is true if the object's newest version may not have reached the tail.
    */
   asksTail(isDirty: boolean): boolean;
-  /**
-   * Returns the time after which a joining server asks for the chain's state again, in ms. It backs
-   * off, because each request may be answered with a whole copy (not in the paper).
-   */
-  joinRetryMs(retries: number): number;
 }
 
 export const chainRules: ChainRules = {
@@ -70,7 +65,6 @@ export const chainRules: ChainRules = {
   answersUpdates: ({ isTail }) => isTail,
   mayAnswer: ({ member, isReady }) => isReady && member.lease.isHeld,
   asksTail: (isDirty) => isDirty,
-  joinRetryMs: (retries) => 25 * 2 ** Math.min(retries, 6),
 };
 
 /** One server, from the moment it joins the chain until it crashes or is removed. */
@@ -243,7 +237,8 @@ export class ChainServer implements Participant {
     const { member, env, sn } = this;
     if (this.isReady || epoch !== member.view.epoch) return;
     member.tell(member.predecessor, 'join', { epoch, sn });
-    env.setTimer(this.rules.joinRetryMs(retries), () => this.requestState(epoch, retries + 1));
+    // Back off, because each request may be answered with a whole copy (not in the paper).
+    env.setTimer(25 * 2 ** Math.min(retries, 6), () => this.requestState(epoch, retries + 1));
   }
 
   /**

@@ -28,11 +28,6 @@ export interface ChardonnayRules {
   settledBy(epoch: number): number;
   /** Returns the counter of a version that follows another version of the same key and epoch. */
   nextCounter(counter: number): number;
-  /**
-   * Returns true if a leader renews its lease with an epoch that has arrived after its next request
-   * was due. An old epoch is safe, because it only makes the lease shorter.
-   */
-  acceptsLateEpoch(): boolean;
 }
 
 export const chardonnayRules: ChardonnayRules = {
@@ -43,5 +38,4 @@ export const chardonnayRules: ChardonnayRules = {
   order: (keys) => keys.toSorted((a, b) => (a < b ? -1 : 1)),
   settledBy: (epoch) => epoch + 1,
   nextCounter: (counter) => counter + 1,
-  acceptsLateEpoch: () => true,
 };

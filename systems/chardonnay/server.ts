@@ -103,7 +103,8 @@ export class RangeServer implements RangeReplica {
     retryUntilReply(env, epochs, 'ask', { op: 'read' }, onEpoch, {
       repeatMs,
       isOver: () => isOver,
-      acceptsLateReply: rules.acceptsLateEpoch(),
+      // An old epoch is safe, because it only makes the lease shorter.
+      acceptsLateReply: true,
     });
   }
 

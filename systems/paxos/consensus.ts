@@ -69,12 +69,6 @@ export const consensusRules = {
    * would only discard the replies that are still in flight.
    */
   abandonsRound: (isPreempted: boolean): boolean => isPreempted,
-  /**
-   * Limits the retry delay that a proposer has learned from round trips. Otherwise one lost message
-   * after a spike of latency would cost several of the spike's round trips.
-   */
-  cappedMs: (learnedMs: number, waitMs: number): number =>
-    Math.min(learnedMs, waitMs * 2 ** MAX_DOUBLINGS),
 };
 export type ConsensusRules = typeof consensusRules;
 
@@ -171,7 +165,8 @@ export class Instance {
   private retryLater(round: Round, timeouts: number): void {
     const { env, config, roundTrip } = this.host;
     const backoffMs = config.waitMs * 2 ** Math.min(timeouts, MAX_DOUBLINGS);
-    const learnedMs = this.rules.cappedMs(MIN_ROUND_TRIPS * roundTrip.ms, config.waitMs);
+    // Without a cap, one lost message after a spike of latency would cost several slow round trips.
+    const learnedMs = Math.min(MIN_ROUND_TRIPS * roundTrip.ms, config.waitMs * 2 ** MAX_DOUBLINGS);
     const meanMs = Math.max(backoffMs, learnedMs);
     const ms = env.random.between(Math.ceil(meanMs / 2), Math.floor(1.5 * meanMs));
     round.waitedMs += ms;
@@ -200,7 +195,7 @@ export class Instance {
   private yieldsToRival(round: Round): boolean {
     const { env, config, roundTrip } = this.host;
     const learnedMs = MIN_ROUND_TRIPS * roundTrip.ms;
-    if (this.rules.cappedMs(learnedMs, config.waitMs) === learnedMs) return false;
+    if (learnedMs <= config.waitMs * 2 ** MAX_DOUBLINGS) return false;
     round.yieldPercent ??= env.random.between(50, 150);
     return 100 * round.waitedMs < round.yieldPercent * learnedMs;
   }

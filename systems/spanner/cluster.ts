@@ -66,8 +66,7 @@ export function startReplica(
 ): void {
   const raftRules = announcingRaftRules;
   const own = { group: groupOfReplica(env.id), initialValue: FIRST_BALANCE, raftRules, report };
-  const rules = layers.rules;
-  const replica = layers.makeSpannerReplica(env, { ...observer.universe, ...own }, rules);
+  const replica = layers.makeSpannerReplica(env, { ...observer.universe, ...own }, layers.rules);
   observer.addReplica(env.id, replica);
 }
 

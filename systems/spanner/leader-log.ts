@@ -91,9 +91,9 @@ export class LeaderLog {
 
   /** Advances the safe time of the other replicas to `ts` once the group is idle (§4.2.4). */
   advanceSafeTime(ts: number): void {
-    const { tablet, rules } = this.replica;
-    if (tablet.state.last >= ts) return;
-    if (this.inFlight > 0) this.deferredTick = rules.deferredTick(ts, this.deferredTick);
+    if (this.replica.tablet.state.last >= ts) return;
+    // The records in flight may have lower timestamps than the requested one.
+    if (this.inFlight > 0) this.deferredTick = Math.max(ts, this.deferredTick ?? 0);
     else this.appendTimestamped(ts, (assigned) => ({ op: 'tick', ts: assigned }));
   }
 

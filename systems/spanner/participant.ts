@@ -85,9 +85,10 @@ export class Participant {
 
   /** Retransmits a vote until the coordinator replies with the outcome. */
   private sendVote(coordinator: string, vote: Vote, done: (outcome: Outcome) => void): void {
-    const { env, config, rules } = this.replica;
+    const { env, config } = this.replica;
     const options = { repeatMs: config.repeatMs, isOver: () => this.log.isClosed };
-    const nodes = rules.voteRecipients(config.groups[coordinator]!, this.leaders.get(coordinator));
+    const replicas = config.groups[coordinator]!;
+    const nodes = [...new Set([this.leaders.get(coordinator) ?? replicas[0]!, ...replicas])];
     const onReply = (outcome: Outcome, leader: string): void => {
       this.leaders.set(coordinator, leader);
       done(outcome);

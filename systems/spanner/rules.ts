@@ -30,13 +30,6 @@ export interface SpannerRules {
   commitWait(tt: TrueTime, ts: number, done: () => void): void;
   /** Returns the timestamp of a client's read-only transaction (§4.1.4). */
   readTime(tt: TrueTime): number;
-  /** Returns the order in which a vote tries the coordinator's replicas. */
-  voteRecipients(replicas: readonly string[], lastLeader: string | undefined): readonly string[];
-  /**
-   * Returns the timestamp to which a busy leader advances the safe time once it is idle. Its
-   * records in flight may have lower timestamps than the one that a follower has requested.
-   */
-  deferredTick(requested: number, deferred: number | undefined): number | undefined;
 }
 
 export const spannerRules: SpannerRules = {
@@ -47,6 +40,4 @@ export const spannerRules: SpannerRules = {
   receivedAt: (_env, tt) => tt.now().latest,
   commitWait: (tt, ts, done) => tt.wait(ts, done),
   readTime: (tt) => tt.now().latest,
-  voteRecipients: (replicas, lastLeader) => [...new Set([lastLeader ?? replicas[0]!, ...replicas])],
-  deferredTick: (requested, deferred = 0) => Math.max(requested, deferred),
 };

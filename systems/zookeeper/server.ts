@@ -19,11 +19,6 @@ import type { Entry, Origin, Outcome, Write } from './tree.ts';
 export const serverRules = {
   /** Returns true if the server has applied everything that a connecting client has seen (§4.4). */
   mayConnect: (seen: number, applied: number): boolean => applied >= seen,
-  /**
-   * Returns true if a committed `connect` replaces an open connection of its session. The client
-   * may have given up on that `connect`, and have opened a newer connection since.
-   */
-  replaces: (committed: number, open: number): boolean => committed >= open,
   /** Sends the watch events for a change before the replies that could reveal the change (§2.3). */
   announce(sendEvents: () => void, sendReplies: () => void): void {
     sendEvents();
@@ -143,7 +138,7 @@ export class Server implements ZooKeeperServer {
       const isSender = entry.op !== 'expire' && entry.link === client.connection.id;
       if (isSender && entry.op === 'connect') this.completeConnect(client, outcome, zxid);
       else if (isSender) this.completeWrite(client, outcome, zxid);
-      else if (outcome.isValid && supersedes(entry, client, this.rules)) this.disconnect(client);
+      else if (outcome.isValid && supersedes(entry, client)) this.disconnect(client);
     }
   }
 
@@ -232,11 +227,8 @@ function isConnecting({ pending }: Client): boolean {
 }
 
 /** Returns true if an entry ends the client's session, or moves it to a newer connection. */
-function supersedes(
-  entry: Exclude<Entry, { op: 'lead' }>,
-  { session, number }: Client,
-  rules: ServerRules,
-): boolean {
+function supersedes(entry: Exclude<Entry, { op: 'lead' }>, { session, number }: Client): boolean {
   if (entry.op === 'write' || session === 0 || entry.session !== session) return false;
-  return entry.op === 'expire' || rules.replaces(entry.connection, number);
+  // The client may have given up on a `connect`, and have opened a newer connection since.
+  return entry.op === 'expire' || entry.connection >= number;
 }

@@ -8,8 +8,7 @@ import {
   settableMs,
   stringWorkload,
 } from '../../framework/authoring/index.ts';
-import { raftDelayLimit } from '../parts/service.ts';
-import { announcingRaftRules } from '../parts/service.ts';
+import { announcingRaftRules, raftDelayLimit } from '../parts/service.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
 import { failures, figure8 } from './failures.ts';
