@@ -50,6 +50,18 @@ describe("a sweep of a user's scenario", () => {
     ]);
   });
 
+  test('does not search with --only-failed if the last sweep did not', async () => {
+    const failing = FILES['own-faults.ts'].replace(
+      'await t.clientsDone();',
+      "t.expect('x', false);",
+    );
+    writeFileSync(join(cwd, 'edited.ts'), failing);
+    await sweep('edited.ts --count 2');
+    writeFileSync(join(cwd, 'edited.ts'), bank);
+
+    expect(await sweep('edited.ts --only-failed')).toEqual([0, showing('ran 2 runs')]);
+  });
+
   test.each(['wrong.ts --faults none', 'wrong.ts --latency 1ms', 'own-faults.ts'])(
     'does not search with %s',
     async (line) => {

@@ -68,6 +68,11 @@ export function lastFailures(header: SweepHeader): LastFailures | undefined {
   return { rounds, isFinished, range: whole, whole };
 }
 
+/** Returns true if the last saved sweep had the same settings as this one. */
+export function repeatsLastSweep(header: SweepHeader): boolean {
+  return lastSweep(header)[0]?.header.settings === header.settings;
+}
+
 /**
  * Says why `--only-failed` has no seed to run, and returns the exit code.
  * @param scenario undefined for a comparison

@@ -9,6 +9,7 @@ import { inspectCode, Runs } from '../../runs.ts';
 import { scenariosLike } from '../../options/scenario-names.ts';
 import { parseBail, parseDuration, seedRange, type SeedOptions } from '../../options/seeds.ts';
 import { parseShard, seedsOfShard } from './shard.ts';
+import { repeatsLastSweep } from '../../running/only-failed.ts';
 import { placeOf, sweepEach, type SweepJob } from '../../running/sweep-runs.ts';
 import type { FixtureOptions } from '../../options/fixture-options.ts';
 import { scenarioLayers } from '../../../tools/grade/grading.ts';
@@ -107,7 +108,7 @@ async function sweepScenarios(
         ? { skipped: (exitCode: number) => void exitCodes.push(exitCode) }
         : undefined,
     opened: (runs: Runs) => runs.warnOfIdleCode(),
-    planSweep,
+    planSweep: (runs: Runs) => planSweep(runs, options, newJob()),
   };
   for await (const { summary } of sweepEach(sweeps, interrupted, reporter)) {
     exitCodes.push(summary.exitCode);
@@ -121,10 +122,16 @@ async function sweepScenarios(
  * Returns what runs if the user has chosen no settings: the other tests of a lab or system, or the
  * search for faults in a user's scenario.
  */
-async function planSweep(runs: Runs): Promise<PlannedSweep> {
+async function planSweep(
+  runs: Runs,
+  { onlyFailed }: SweepCommandOptions,
+  job: SweepJob,
+): Promise<PlannedSweep> {
   const { scenario, info, options } = runs;
   const isScenario = [info.name, info.test].includes(scenario) || isPath(scenario);
   if (isScenario && info.isSearched === true) {
+    // Seeds that have failed without a search run again without one.
+    if (onlyFailed === true && repeatsLastSweep(placeOf(runs, job).header)) return { runs };
     const searched = { ...options, faults: 'auto' };
     return { runs: await Runs.next(runs, scenario, searched, runs.interrupted) };
   }
@@ -221,7 +228,7 @@ async function validateScenarios(
   try {
     for (const scenario of scenarios) {
       runs = await Runs.next(runs, scenario, options, interrupted);
-      const planned = await planSweep(runs);
+      const planned = await planSweep(runs, options, job);
       placeOf(planned.runs, { ...job, otherTests: planned.otherTests });
     }
   } finally {
