@@ -3,7 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { updateBuild } from '../../../framework/common/node-clone.ts';
 import { packageFile } from '../../../framework/common/node-package-file.ts';
-import { decodeText, hasUtf16Mark } from '../../../framework/nodejs/load/decode-text.ts';
+import { hasUtf16Mark } from '../../../framework/common/node-read-text.ts';
+import { readSource } from '../../../framework/loader/user-code/node-source-text.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
 import { readManifest } from '../../options/manifest.ts';
 import { INSTALL_SCRIPT, INSTALLATIONS } from '../../options/project-version.ts';
@@ -58,12 +59,11 @@ function installations(folder: string): unknown {
 
 /** Appends text on a new line, unless the file contains `mark`. */
 export function appendUnless(file: string, mark: string, text: string): void {
-  const bytes = existsSync(file)
-    ? orFileError(file, (one) => readFileSync(one), 'read')
-    : Buffer.of();
-  const before = decodeText(bytes, 'source');
+  if (!existsSync(file)) return writeFile(file, text);
+  const before = orFileError(file, readSource, 'read');
   if (`\n${before}`.includes(mark)) return;
   const gap = before === '' || before.endsWith('\n') ? '' : '\n';
+  const bytes = readFileSync(file);
   // Decoding would damage a file in any other encoding, such as Windows-1252.
   writeFile(file, [hasUtf16Mark(bytes) ? before : bytes, gap + text]);
 }
