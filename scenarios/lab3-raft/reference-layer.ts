@@ -16,7 +16,7 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/ports.ts',
     'raft/server.ts',
   ],
-  hash: '76507eb0e9b2',
+  hash: '330b57b81d5b',
 };
 
 /** A service sees Raft's changes of leader, but none of its other steps. */

@@ -350,7 +350,7 @@ export const RECORDED_EVENTS: Readonly<Record<string, number>> = {
   'kvraft/deposed-put': 4100,
   'kvraft/each-rpc': 7400,
   'kvraft/growth': 4100,
-  'kvraft/leader-changes': 1000,
+  'kvraft/leader-changes': 1200,
   'kvraft/lock-chaos': 24000,
   'kvraft/long-outage': 13000,
   'kvraft/many-partitions-many-clients': 23000,
