@@ -103,7 +103,7 @@ export class MatrixWorker {
     return undefined;
   }
 
-  /** Opens a fixture in this worker, unless it is already open. Returns undefined if interrupted. */
+  /** Opens a fixture in this worker, unless it is open. Returns undefined if interrupted. */
   private async switchTarget(
     { scenario, view }: Place,
     code: CodeOptions,

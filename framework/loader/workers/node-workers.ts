@@ -119,8 +119,8 @@ export class Workers {
   }
 
   /**
-   * Opens a fixture in all workers. It may be called again for another fixture, because a warm worker
-   * runs the official tests three times as fast as a new one.
+   * Opens a fixture in all workers. It may be called again for another fixture, because a warm
+   * worker runs the official tests three times as fast as a new one.
    * @throws WorkerError if the fixture cannot be opened, which also closes the workers
    * @throws WorkersClosed
    */
