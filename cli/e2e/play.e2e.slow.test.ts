@@ -103,3 +103,17 @@ test('play reports bad edits of a Node.js program, and leaves no zombie processe
     'stopped after 3000 ms of CPU time',
   );
 });
+
+test('the plan of a page remembers --strict', async () => {
+  writeFileSync(path.join(folder, 'raft.ts'), "export { makeRaft } from 'faultlab/raft';");
+  const line = 'view raft/chaos-3 --impl raft.ts --strict --serve --no-open';
+  const { child } = start(line.split(' '), { cwd: folder });
+  onTestFinished(() => void child.kill('SIGINT'));
+  const url = new URL('request', String(await once(child.stdout!, 'data')).split(' ')[0]);
+  const request = { kind: 'run', spec: { scenario: 'raft/chaos-3', seed: '1' } };
+  const body = JSON.stringify({ system: 'lab3-raft', request });
+  const reply = await fetch(url, { method: 'POST', headers: { origin: url.origin }, body });
+  const { page } = (await reply.json()) as { page: string };
+
+  expect(Buffer.from(page, 'base64').includes('"isStrict": true')).toBe(true);
+});
