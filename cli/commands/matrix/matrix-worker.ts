@@ -53,7 +53,7 @@ export class MatrixWorker {
     const { bug } = cell;
     const code = { bug: bug.id };
     const trial: BugTrial = {
-      ready: async () => (await this.switchTarget(cell, code)) && true,
+      ready: async () => (await this.switchFixture(cell, code)) && true,
       killer: async (seed) => {
         const result = await this.run(cell, code, seed);
         return result && (failedCheckOf(result) ?? null);
@@ -98,13 +98,13 @@ export class MatrixWorker {
   }
 
   private async run(place: Place, code: CodeOptions, seed: string): Promise<RunResult | undefined> {
-    const runs = await this.switchTarget(place, code);
+    const runs = await this.switchFixture(place, code);
     for await (const result of runs?.results([seed]) ?? []) return result;
     return undefined;
   }
 
   /** Opens a fixture in this worker, unless it is open. Returns undefined if interrupted. */
-  private async switchTarget(
+  private async switchFixture(
     { scenario, view }: Place,
     code: CodeOptions,
   ): Promise<Runs | undefined> {
