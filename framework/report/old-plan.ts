@@ -43,8 +43,8 @@ export function oldPlanWarnings(
   const cause =
     oldPlan.faultlab === undefined
       ? 'this may therefore not be the run that was saved.'
-      : `the ${holder} is from Faultlab ${oldPlan.faultlab}, whose simulator differed, ` +
-        'so this may be another run.';
+      : `the ${holder} is from Faultlab ${oldPlan.faultlab}, and some runs have changed ` +
+        'since then, so this may be another run.';
   // The scenario `LAB/calls` only repeats the calls that a test has made with `withCluster`.
   const search =
     code === undefined || code.scenario.endsWith('/calls')

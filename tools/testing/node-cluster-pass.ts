@@ -33,7 +33,9 @@ export function reviewPass(
     .filter(isPaced)
     .filter((one, i) => session.pacedWithoutNodes.has(i) && !generatedFaults.has(one))
     .map(
-      (one) => `the fault ${JSON.stringify(one)} never started, because its nodes never existed`,
+      (one) =>
+        `the fault ${JSON.stringify(one)} never started, ` +
+        'because its nodes did not exist when it was due or afterwards',
     );
   // A body may cut a link only to show that nothing needs it, so a method's fault may be idle.
   return [
