@@ -35,7 +35,7 @@ export function reviewPass(
     .map(
       (one) =>
         `the fault ${JSON.stringify(one)} never started, ` +
-        'because its nodes did not exist when it was due or afterwards',
+        'because not all of its nodes were found when it was due or afterwards',
     );
   // A body may cut a link only to show that nothing needs it, so a method's fault may be idle.
   return [
