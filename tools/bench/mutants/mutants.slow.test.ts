@@ -55,7 +55,7 @@ test('each entry in survivors.ts matches exactly one mutant of the current rules
   expect(explained.toSorted()).toEqual([...survivors.keys()].toSorted());
 });
 
-test("a system's protocol files leave out those that test it", () => {
+test('no protocol file of a system imports the framework, which tests it', () => {
   const files = Object.values(systems).flatMap((system) => system.files);
   const tests = (file: string): boolean =>
     /from '[./]*framework/.test(readFileSync(packageFile(file), 'utf8'));

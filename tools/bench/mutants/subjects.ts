@@ -56,7 +56,7 @@ const NOT_PROTOCOL = /^(contract|reference|admission|liar|lying-.*)\.ts$/;
 
 /**
  * Returns a system's protocol files: those in its folder that `reference.ts` imports, directly or
- * indirectly, and that do not import from `framework/`.
+ * indirectly.
  */
 function protocolFiles(system: string): string[] {
   const textOf = (file: string): string =>
@@ -68,7 +68,7 @@ function protocolFiles(system: string): string[] {
     }
   }
   return [...reached]
-    .filter((file) => !NOT_PROTOCOL.test(file) && !textOf(file).includes('/framework/'))
+    .filter((file) => !NOT_PROTOCOL.test(file))
     .toSorted()
     .map((file) => `systems/${system}/${file}`);
 }
