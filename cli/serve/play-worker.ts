@@ -4,7 +4,7 @@
  */
 import { limitGoOutput } from '../../framework/go/wasm/flood-watch.ts';
 import { isGoCode } from '../../framework/go/wasm/node-loader.ts';
-import { type Pack } from '../../framework/pack/pack.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import type { LoadedCode } from '../../framework/loader/live/execute-spec.ts';
 import { playedFixture } from '../../framework/loader/live/played-fixture.ts';

@@ -5,7 +5,7 @@ import {
   unknownNameProblem,
   type Needed,
 } from '../definitions/define/needed.ts';
-import { type Pack } from './pack.ts';
+import type { Pack } from './pack.ts';
 import type { Scenario } from '../definitions/define/scenario.ts';
 import type { KnownBug } from '../definitions/define/known-bug.ts';
 

@@ -16,7 +16,7 @@ export interface Grading {
   readonly isSearched?: boolean | undefined;
   /** Multiplies the number of seeds that `grade` runs of this scenario. Default: 1. */
   readonly seedFactor?: number | undefined;
-  /** The part's lab that `grade` scores this scenario in. Default: the main part. */
+  /** The part of the system's lab in which `grade` scores this scenario. Default: the main part. */
   readonly part?: string | undefined;
 }
 

@@ -1,6 +1,6 @@
 import { groupBy } from '../../framework/common/group-by.ts';
 import { describeKind, referenceLabel, type Figure } from '../../framework/pack/figure.ts';
-import { type Pack } from '../../framework/pack/pack.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
 import {
   admitsFlatLine,
   FLAT_LINE,

@@ -1,4 +1,4 @@
-import { type Pack } from '../../framework/pack/pack.ts';
+import type { Pack } from '../../framework/pack/pack.ts';
 import type { Lesson } from '../../framework/pack/lesson.ts';
 import { isPlayable } from '../../framework/loader/live/playground-spec.ts';
 import { escaped } from '../../framework/report/export/xml.ts';

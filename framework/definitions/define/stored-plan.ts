@@ -10,8 +10,8 @@ import type { Scenario } from './scenario.ts';
 import { VERSION } from '../../common/version.ts';
 
 /**
- * The last release that has changed the run of a stored plan, for all scenarios and for some.
- * Raise it with each such change.
+ * The releases that have changed the run of a stored plan, each with the scenarios that it affects.
+ * A plan is old if it precedes a release whose pattern matches. Add a row for each such change.
  */
 const SAME_RUNS_SINCE: readonly (readonly [release: string, scenarios: RegExp])[] = [
   ['0.18.0', /^/],

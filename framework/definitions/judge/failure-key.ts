@@ -43,7 +43,7 @@ export function failureKey(failure: FailureIdentity): string {
     return JSON.stringify([verdict, check, failureKind.replaceAll(MASKED, '#')]);
   // A loop is interrupted at an arbitrary line, and a thrown string has no place at all.
   const frames = check === 'hang' ? [] : stackFrames(failure.stack ?? '');
-  const thrower = frames.find(({ path }) => isOwn(path));
+  const thrower = frames.find(({ path }) => isUsersFile(path));
   return JSON.stringify([verdict, check, thrower ? placeOf(thrower) : signature]);
 }
 
@@ -84,12 +84,14 @@ const FAULTLAB = /(?:\/dist|^<faultlab>)\/(?:framework\/\w+|cli|go|harness|nodej
 const PARENT_FOLDER = /(?<=[\\/]dist|<faultlab>)[\\/](?:framework|tools)(?=[\\/])/g;
 
 /** Returns false for a library and for Faultlab, which throw for their callers. */
-const isOwn = (path: string): boolean =>
+const isUsersFile = (path: string): boolean =>
   ![LIBRARY, FAULTLAB].some((places) => places.test(path.replaceAll('\\', '/')));
 
 /** Returns a frame's file, line and column. A library may move a file, so its folder is omitted. */
 function placeOf({ path, line, column }: StackFrame): string {
-  const file = isOwn(path) ? path.replaceAll(PARENT_FOLDER, '') : path.replace(/^.*[\\/]/, '');
+  const file = isUsersFile(path)
+    ? path.replaceAll(PARENT_FOLDER, '')
+    : path.replace(/^.*[\\/]/, '');
   return [file, line, column ?? []].flat().join(':');
 }
 
@@ -100,7 +102,7 @@ function placeOf({ path, line, column }: StackFrame): string {
 function placesOf({ stack = '' }: FailureIdentity): string[] {
   const frames = stackFrames(stack);
   const end = frames.findIndex(
-    ({ path }, i) => i > 0 && !isOwn(path) && isOwn(frames[i - 1]!.path),
+    ({ path }, i) => i > 0 && !isUsersFile(path) && isUsersFile(frames[i - 1]!.path),
   );
   return frames.slice(0, end < 0 ? undefined : end).map(placeOf);
 }

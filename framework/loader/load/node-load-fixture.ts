@@ -5,7 +5,7 @@ import { addInvariants } from '../../definitions/define/add-invariants.ts';
 import { withBug } from '../../definitions/define/implementation.ts';
 import type { KnownBug } from '../../definitions/define/known-bug.ts';
 import { bugFileOf } from '../../pack/bug-file.ts';
-import { type Pack } from '../../pack/pack.ts';
+import type { Pack } from '../../pack/pack.ts';
 import { Registry } from '../../pack/registry.ts';
 import type { Scenario } from '../../definitions/define/scenario.ts';
 import { commandSources, moduleStateWarning } from '../../common/node-clone.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { invariantsAdvice } from '../../definitions/define/add-invariants.ts';
-import { type Pack } from '../../pack/pack.ts';
+import type { Pack } from '../../pack/pack.ts';
 import { loadUserCode, type UserCode, type UserModules } from './node-user-code.ts';
 import { UserCodeError } from '../../common/user-code-error.ts';
 import { onEdit } from '../../nodejs/runtime/inputs.ts';

@@ -1,7 +1,7 @@
 import type { Random } from '../../../sim/index.ts';
 import { perProcess } from './current.ts';
 
-/** Returns the stream from which the current process draws all its randomness. */
+/** Returns the current process's stream for `Math.random` and `node:crypto`. */
 export const randomStream: () => Random = perProcess((owner) => owner.randomStream('random'));
 
 /** Implements `Math.random`, with 53 random bits. */

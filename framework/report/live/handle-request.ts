@@ -1,5 +1,5 @@
 /** Handles a page's requests, in the page's web worker or in the local process. */
-import { type Pack } from '../../pack/pack.ts';
+import type { Pack } from '../../pack/pack.ts';
 import type { Registry } from '../../pack/registry.ts';
 import { executeSpec, isSwitch, type Engine } from '../../loader/live/execute-spec.ts';
 import type { Lesson } from '../../pack/lesson.ts';

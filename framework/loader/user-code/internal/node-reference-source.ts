@@ -12,7 +12,7 @@ import { nodeScriptRunner } from '../../../nodejs/load/bundle-script.ts';
 import { waitForBreakpoints } from '../../../nodejs/load/editor-breakpoints.ts';
 import { withBug } from '../../../definitions/define/implementation.ts';
 import { bugFileOf } from '../../../pack/bug-file.ts';
-import { type Pack } from '../../../pack/pack.ts';
+import type { Pack } from '../../../pack/pack.ts';
 import { runnableScenarios } from '../../../pack/registry.ts';
 import { commandSources } from '../../../common/node-clone.ts';
 import { packageFile } from '../../../common/node-package-file.ts';
