@@ -34,6 +34,8 @@ interface Targets {
   readonly sides: readonly (readonly [readonly string[], readonly string[]])[];
   /** The nodes that may be cut off or lose messages, but must not crash. */
   readonly clients: readonly string[];
+  /** True if a crash may also wipe the disk. Default: false. */
+  readonly losesDisks?: boolean;
 }
 
 const RAFT: Targets = {
@@ -60,6 +62,7 @@ const TARGETS: Readonly<Record<Exclude<keyof LabClusters, 'kvsrv'>, Targets>> = 
       [['all'], ['coordinator']],
     ],
     clients: [],
+    losesDisks: true,
   },
   kv: { servers: ['server'], sides: [[['server'], ['c0']]], clients: SERVICE.clients },
   raft: RAFT,
@@ -142,7 +145,7 @@ function choiceProblem(noun: string, given: unknown, valid: readonly string[]): 
 /** Returns the generators of each kind's own fields. */
 function fieldsByKind(
   fc: FastCheck,
-  { servers, sides, clients }: Targets,
+  { servers, sides, clients, losesDisks }: Targets,
 ): Record<Kind, Arbitrary<object>> {
   const node = fc.constantFrom(...servers);
   const anyNode = fc.constantFrom(...servers, ...clients);
@@ -153,7 +156,7 @@ function fieldsByKind(
   const signed = (size: Arbitrary<number>): Arbitrary<number> =>
     fc.tuple(sign, size).map(([a, b]) => a * b);
   return {
-    crash: fc.record({ node }),
+    crash: fc.record({ node, ...(losesDisks && { wipe: fc.boolean() }) }),
     partition: fc.record({ groups: fc.constantFrom(...sides) }),
     loss: fc.oneof(fc.record({ from: anyNode, ppm }), fc.record({ to: anyNode, ppm })),
     cut: fc.oneof(fc.record({ between: fc.tuple(anyNode) }), fc.record({ to: node })),
