@@ -21,6 +21,8 @@ import { seedRange, parseBail } from '../options/seeds.ts';
 import { TestRunner } from '../running/test-runner.ts';
 import type { TestResults } from '../../tools/grade/run-test.ts';
 import type { CodeOptions } from '../options/fixture-options.ts';
+import { defaultSolution, hasLab } from '../options/project-code.ts';
+import { courseLayers } from '../../scenarios/lab-components.ts';
 import { unlessClosed } from '../../framework/loader/workers/node-workers.ts';
 import { parseLabs } from '../options/labs.ts';
 import { printsText, type ReporterOptions } from '../options/reporters.ts';
@@ -31,7 +33,7 @@ import { Bail } from '../../framework/harness/sweep/bail.ts';
 import { counted } from '../../framework/report/text/words.ts';
 
 export interface SuiteCommandOptions extends CodeOptions, JobsOption, ReporterOptions {
-  readonly lab?: readonly string[];
+  readonly lab?: readonly string[] | undefined;
   readonly seeds?: string;
   readonly count?: string;
   readonly set?: readonly string[];
@@ -57,9 +59,9 @@ async function runSuite(
   const isText = printsText(options);
   const bail = new Bail(parseBail(options.bail));
   const { seeds, count = seeds === undefined ? '1' : undefined, json = false } = options;
-  const { impl, reference, bug: id, set } = options;
+  const { impl, isReference, project, reference, bug: id, set } = options;
   const bug = id === undefined ? undefined : await knownBug(id);
-  const tests = chosenTests(options, bug);
+  const tests = chosenTests({ ...options, lab: options.lab ?? (await projectLabs(options)) }, bug);
   const range = seedRange({ seeds, count });
   // With many seeds, the workers split one test's seeds. With few, they run several tests at once.
   const jobs = jobsFor(options, seedCount(range));
@@ -76,7 +78,7 @@ async function runSuite(
     runner
       .run({
         scenario: test.test,
-        options: { impl, reference, bug: id, set },
+        options: { impl, isReference, project, reference, bug: id, set },
         range,
         workers: jobs,
         isOfficial: true,
@@ -124,6 +126,16 @@ function warnOfUnusedBug({ id, lab, scenarios }: KnownBug, tests: readonly Suite
   if (tests.some((test) => test.lab === lab)) return;
   const list = scenarios.join(', ');
   process.stderr.write(`Note: bug ${id} does not affect these tests. It is caught by ${list}\n`);
+}
+
+/** Returns the labs that the project has. Undefined if the command tests no project's code. */
+async function projectLabs(options: CodeOptions): Promise<string[] | undefined> {
+  const solution = defaultSolution(options);
+  if (solution === undefined) return undefined;
+  const labs: string[] = [];
+  for (const lab of new Set(suiteOf(labPacks).map((test) => test.lab)))
+    if (await hasLab(solution, { lab, layers: courseLayers })) labs.push(String(lab));
+  return labs.length === 0 ? undefined : labs;
 }
 
 /** Returns the tests selected by `--lab`, or else those of the known bug's lab, or else all. */

@@ -64,11 +64,6 @@ test('a Raft under the reference RSM earns neither points nor a pass for 4A', as
   expect(readFileSync(join(cwd, 'grades.csv'), 'utf8')).toContain('raft: user; rsm: reference');
 });
 
-test('a run without --impl says that it does not test the project', async () => {
-  expect((await run('run TestReliablePut', { cwd })).err).toContain('your code, add --impl .');
-  expect((await run('run TestReliablePut --impl .', { cwd })).err).not.toContain('add --impl');
-});
-
 test('a misspelled export is rejected even if its file exports no layer', async () => {
   finishLab4();
   save('raft.ts', 'export const makeRAFT = () => {};');

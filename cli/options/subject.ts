@@ -84,7 +84,8 @@ export function planFileOf(what: string): string | undefined {
  * @throws UsageError, FileError
  */
 export function subject(what: string, options: SubjectOptions): Subject {
-  const isOtherCode = (options.impl ?? options.bug ?? options.reference) !== undefined;
+  const replacesCode = (options.impl ?? options.bug ?? options.isReference) !== undefined;
+  const isOtherCode = replacesCode || options.reference !== undefined;
   const file = planFileOf(what);
   if (file === undefined) {
     // An argument that starts like a path is a mistyped path, not a scenario name.
@@ -121,7 +122,7 @@ export function subject(what: string, options: SubjectOptions): Subject {
       invariants,
       strict: isStrict,
       ...options,
-      ...((options.impl ?? options.bug) === undefined && {
+      ...(!replacesCode && {
         impl,
         bug,
         reference: options.reference ?? plan.code?.reference,

@@ -124,13 +124,17 @@ function valuesOf({ options }: SweepHeader, option: string): string[] {
   return options.filter((_, i) => options[i - 1] === option);
 }
 
+function solutionsOf(header: SweepHeader): string[] {
+  return valuesOf(header, '--impl').filter((impl) => impl !== 'reference');
+}
+
 /** Identifies the places from which a sweep takes its code, whatever they contain by now. */
 function codeOf(header: SweepHeader): string {
   const { target } = header;
   const files = [
     ...[target].filter(isPath),
     ...valuesOf(header, '--pack'),
-    ...valuesOf(header, '--impl'),
+    ...solutionsOf(header),
     ...valuesOf(header, '--invariants'),
   ];
   return JSON.stringify([
@@ -142,7 +146,7 @@ function codeOf(header: SweepHeader): string {
 /** Returns true if a sweep runs the reference implementation where the last one ran other code. */
 function dropsCode(last: SweepHeader, now: SweepHeader): boolean {
   return (
-    valuesOf(now, '--impl').length < valuesOf(last, '--impl').length ||
+    solutionsOf(now).length < solutionsOf(last).length ||
     valuesOf(now, '--reference').some((layers) => !valuesOf(last, '--reference').includes(layers))
   );
 }

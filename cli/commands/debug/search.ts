@@ -9,6 +9,7 @@ import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
 import { Trace } from '../../../sim/index.ts';
 import { blaming } from '../../options/error-lines.ts';
 import type { Subject } from '../../options/subject.ts';
+import { withProjectCode } from '../../options/project-code.ts';
 import { fixtureSpec } from '../../options/fixture-spec.ts';
 import { Runs } from '../../runs.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
@@ -30,9 +31,12 @@ export const GO_ADVICE = 'For Go, use "faultlab test --debug".';
 
 /** Loads a run's scenario and code on this thread, where a debugger sees them. */
 export async function openFixture({ scenario, choices }: Subject): Promise<Fixture> {
-  const spec = fixtureSpec(scenario, choices);
-  const { packs, userModules, loaders, packsOfFile } = await catalogueFor(spec);
-  return await Fixture.open(new Registry(packs), spec, userModules, loaders, packsOfFile);
+  const open = async (options: Subject['choices']): Promise<Fixture> => {
+    const spec = fixtureSpec(scenario, options);
+    const { packs, userModules, loaders, packsOfFile } = await catalogueFor(spec);
+    return await Fixture.open(new Registry(packs), spec, userModules, loaders, packsOfFile);
+  };
+  return await open(await withProjectCode(choices, async (options) => (await open(options)).info));
 }
 
 /**

@@ -28,13 +28,13 @@ const FORMS = `expected one of
  * @throws UsageError, FileError
  */
 export function diffSides(args: readonly string[], options: DiffOptions): [DiffSide, DiffSide] {
-  const { seed: seeds = [], impl, reference, bug, ...rest } = options;
+  const { seed: seeds = [], impl, isReference, reference, bug, ...rest } = options;
   const [one = '', other] = args;
   if (seeds.length > 2) throw new UsageError(`--seed: give at most two seeds, not ${seeds.length}`);
   if (args.length > 2) throw new UsageError(`cannot compare ${args.length} runs; ${FORMS}`);
   if (other !== undefined) return twoSubjects([one, other], options);
   const [seed, second] = seeds;
-  const code = { impl, reference, bug };
+  const code = { impl, isReference, reference, bug };
   if (second !== undefined) {
     return seeds.map((each) => side(one, { ...rest, ...code, seed: each }, '')) as [
       DiffSide,
@@ -42,8 +42,8 @@ export function diffSides(args: readonly string[], options: DiffOptions): [DiffS
     ];
   }
   const own: SubjectOptions = seed === undefined ? rest : { ...rest, seed };
-  if (impl !== undefined || bug !== undefined) {
-    const name = impl === undefined ? `with bug ${bug}` : `with ${impl}`;
+  if ((impl ?? isReference ?? bug) !== undefined) {
+    const name = bug === undefined ? `with ${impl ?? 'the reference'}` : `with bug ${bug}`;
     return [side(one, own, 'original code'), side(one, { ...own, ...code }, name)];
   }
   if (isRecorded(one)) {
@@ -53,10 +53,10 @@ export function diffSides(args: readonly string[], options: DiffOptions): [DiffS
 }
 
 function twoSubjects(args: readonly [string, string], options: DiffOptions): [DiffSide, DiffSide] {
-  const { seed: seeds = [], impl, reference, bug, strict, ...rest } = options;
+  const { seed: seeds = [], impl, isReference, reference, bug, strict, ...rest } = options;
   if (seeds.length > 1)
     throw new UsageError(`--seed can be given only once if two runs are named; ${FORMS}`);
-  const code = { impl, reference, bug, strict };
+  const code = { impl, isReference, reference, bug, strict };
   const [seed] = seeds;
   const chosen: SubjectOptions =
     seed === undefined ? { ...rest, ...code } : { ...rest, ...code, seed };

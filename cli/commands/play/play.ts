@@ -44,6 +44,8 @@ export async function playCommand(
   named: string | undefined,
   given: PlayCommandOptions,
 ): Promise<number> {
+  if (given.impl === 'reference')
+    return await playCommand(named, { ...given, impl: undefined, lessons: true });
   const project = await projectFor(named, given);
   const what = (given.pack ? named : named && withoutAlias(named)) ?? project?.lastEdited;
   const options = { ...given, impl: given.impl ?? project?.impl };

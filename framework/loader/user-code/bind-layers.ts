@@ -30,7 +30,8 @@ export function bindLayers(
 ): BoundCode {
   if (scenario.referenceOnlyReason !== undefined) {
     throw new UserCodeError(
-      `${code.name}: ${scenario.name} does not support --impl: ${scenario.referenceOnlyReason}`,
+      `${code.name}: ${scenario.name} does not support --impl: ${scenario.referenceOnlyReason}. ` +
+        'To run the reference implementation, pass --impl reference',
     );
   }
   const open = Object.entries(scenario.layers).filter(([name]) => !replaced.includes(name));
