@@ -44,7 +44,7 @@ export async function labVariablesIn(files) {
   /** @type {{ file0: Analysis }} */
   const { file0 } = await import(`data:text/javascript,${encodeURIComponent(analysis.code)}`);
   const map = new SourceMap(JSON.parse(labs.map));
-  const variables = file0.moduleVariables(labs.code, (line, column) => {
+  const { variables } = file0.analyseModule(labs.code, (line, column) => {
     const entry = map.findEntry(line - 1, column - 1);
     // The bundler's own variables have no place in the sources.
     if (!('originalSource' in entry) || entry.generatedLine !== line - 1) return undefined;

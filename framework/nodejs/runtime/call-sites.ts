@@ -1,5 +1,6 @@
 /** Finds the source files of the bundled code that is on the call stack. */
 import { fileURLToPath } from 'node:url';
+import { originalColumn } from '../inserted-text.ts';
 
 /** A 1-based position in a source file. */
 export interface SourcePlace {
@@ -25,8 +26,9 @@ export function addBundleSources(filename: string, sources: BundleSources): void
 
 /** Returns the source position of a stack frame, or undefined if it is not in a bundle. */
 export function sourceOfFrame(site: NodeJS.CallSite): SourcePlace | undefined {
-  const sources = bundles.get(site.getFileName() ?? '');
-  return sources?.locate(site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1);
+  const [filename, line] = [site.getFileName() ?? '', site.getLineNumber() ?? 1];
+  const column = originalColumn(filename, line, site.getColumnNumber() ?? 1);
+  return bundles.get(filename)?.locate(line, column);
 }
 
 /** Returns the innermost bundled file on the call stack, if there is one. */

@@ -1,7 +1,7 @@
 /** Finds the module-level variables of a scenario file whose values reach the next run. */
 import type { AnyNode, Identifier } from 'acorn';
 import { isFunction, keyName, nameNodeOf } from '../../../common/javascript/syntax.ts';
-import { analyseModule, type Locator, type ModuleVariable } from './module-state.ts';
+import type { ModuleAnalysis, ModuleVariable } from './module-state.ts';
 import { walk, type Change } from '../../../common/javascript/variable-changes.ts';
 
 /** The ancestors of a node, the outermost first. */
@@ -17,18 +17,19 @@ const BRANCH = /^(?:If|Switch|Conditional|Logical|Catch|For|While)/;
  * Returns the modified variables of a bundle, except those that change only while it loads and
  * those that a run resets when it starts.
  */
-export function lastingVariables(bundle: string, at: Locator): readonly ModuleVariable[] {
-  const { variables, parsed } = analyseModule(bundle, at);
-  const paths = new Map<Identifier, Path>();
+export function lastingVariables({ variables, parsed }: ModuleAnalysis): readonly ModuleVariable[] {
+  if (variables.length === 0) return [];
+  const changes = new Map(variables.map(({ name }) => [name, [] as [Identifier, Path][]]));
   const helpers = new Set<string>();
   const visit = (node: AnyNode, path: Path): void => {
-    if (node.type === 'Identifier' && parsed.changes.has(node)) paths.set(node, [...path]);
+    if (node.type === 'Identifier' && parsed.changes.has(node))
+      changes.get(parsed.variableOf(node)!)!.push([node, [...path]]);
     if (node.type !== 'CallExpression' || node.callee.type !== 'Identifier') return;
     if (startsRun(path)) helpers.add(node.callee.name);
   };
   for (const statement of parsed.statements) walk(statement, visit);
   return variables.filter(({ name }) => {
-    const own = [...paths].filter(([id]) => parsed.variableOf(id) === name);
+    const own = changes.get(name)!;
     if (own.length > 0 && own.every(([, path]) => runsAtLoad(path))) return false;
     return !own.some(([id, path]) => {
       const change = parsed.changes.get(id)!;

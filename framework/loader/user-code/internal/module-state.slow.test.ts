@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { lastingVariables } from './lasting-state.ts';
-import { moduleVariables } from './module-state.ts';
+import { analyseModule } from './module-state.ts';
 
 const at = (line: number, column: number): string => `${line}:${column}`;
-const names = (bundle: string): string[] => moduleVariables(bundle, at).map(({ name }) => name);
+const names = (bundle: string): string[] =>
+  analyseModule(bundle, at).variables.map(({ name }) => name);
 
 describe('a variable of a module', () => {
   test.each([
@@ -50,7 +51,7 @@ describe('a variable of a module', () => {
     const bundle =
       'var first = 0, second, $third = {};\nlet last = 0;\nlast = $third.x = second++;';
 
-    expect(moduleVariables(bundle, at)).toEqual([
+    expect(analyseModule(bundle, at).variables).toEqual([
       { name: 'second', where: '1:16' },
       { name: '$third', where: '1:24' },
       { name: 'last', where: '2:5' },
@@ -60,7 +61,7 @@ describe('a variable of a module', () => {
   test('does not include local variables or those that the bundler adds', () => {
     expect(names('function f() {\n  let n = 0;\n  n++;\n}')).toEqual([]);
     expect(names('var f = (a, n, b) => {\n  n++;\n};')).toEqual([]);
-    expect(moduleVariables('var made = 0;\nmade++;', () => undefined)).toEqual([]);
+    expect(analyseModule('var made = 0;\nmade++;', () => undefined).variables).toEqual([]);
   });
 });
 
@@ -81,7 +82,7 @@ test.each<[statement: string, isFresh: boolean]>([
 ])('a setup with %j resets its variable: %s', (statement, isFresh) => {
   const helper = 'function reset() {\n  seen.splice(0);\n}';
   const bundle = `var seen = [];\n${helper}\nfunction setup(t) {\n  ${statement}\n}`;
-  expect(lastingVariables(bundle, at).length === 0).toBe(isFresh);
+  expect(lastingVariables(analyseModule(bundle, at)).length === 0).toBe(isFresh);
 });
 
 test.each([
@@ -89,5 +90,7 @@ test.each([
   ['names.forEach((key) => {\n  keys.push(key);\n});', []],
   ['for (const name of names) {\n  define({ run: () => keys.push(name) });\n}', ['keys']],
 ])('a table that is filled by %j lasts only if a run fills it', (code, lasting) => {
-  expect(lastingVariables(`var keys = [];\n${code}`, at).map(({ name }) => name)).toEqual(lasting);
+  expect(
+    lastingVariables(analyseModule(`var keys = [];\n${code}`, at)).map(({ name }) => name),
+  ).toEqual(lasting);
 });

@@ -1,0 +1,124 @@
+/** Decides which code shares a module-level variable, in a first run and in its repetition. */
+import type { World } from '../../../../sim/index.ts';
+import { copyData } from '../../../../sim/disk/copy-data.ts';
+import { isScenarioCallback, runningNode, type RunningNode } from '../../../nodejs/running-node.ts';
+import { TESTER } from '../scenario-tester.ts';
+import type {
+  Cell,
+  ModuleCopy,
+  SharedVariable,
+  VariableRouter,
+  WatchedModule,
+} from '../watched-module.ts';
+import { matchesSnapshot, snapshotOf, type Snapshot } from './snapshot.ts';
+
+/** Returns the user of a variable. The test is `run`, a check or an invariant. */
+function userIn(world: World): RunningNode | 'setup' | 'test' {
+  if (world.kernel.event === 0) return 'setup';
+  const node = runningNode();
+  return node === undefined || node.env.id === TESTER || isScenarioCallback() ? 'test' : node;
+}
+
+/** Lets all code share the variables, and records who uses which. */
+export class VariableUses implements VariableRouter {
+  readonly modules: Set<WatchedModule> = new Set();
+  /** The variables that the test uses. They are no node's memory, so no restart resets them. */
+  readonly ofTest: Set<SharedVariable> = new Set();
+  /** The variables that a restarted node may have found changed, each with the first such node. */
+  readonly changed: Map<SharedVariable, string> = new Map();
+  /** The incarnations after a restart, each with the variables that it has used. */
+  readonly restarted: Map<RunningNode, Set<SharedVariable>> = new Map();
+  private readonly world: World;
+
+  constructor(world: World) {
+    this.world = world;
+  }
+
+  cellOf(variable: SharedVariable): Cell {
+    const user = userIn(this.world);
+    this.modules.add(variable.module);
+    if (user === 'test') this.ofTest.add(variable);
+    if (typeof user === 'string' || user.env.incarnation === 1) return variable;
+    const used = this.restarted.get(user) ?? this.restarted.set(user, new Set()).get(user)!;
+    const isDecided = used.has(variable) || this.changed.has(variable) || this.ofTest.has(variable);
+    if (!isDecided && !matchesSnapshot(variable.value, variable.initial))
+      this.changed.set(variable, user.env.id);
+    used.add(variable);
+    return variable;
+  }
+
+  /** Returns the variables on whose survival the run may have relied. */
+  suspects(): SharedVariable[] {
+    return [...this.changed.keys()].filter((variable) => !this.ofTest.has(variable));
+  }
+}
+
+/**
+ * Gives each restarted node a new evaluation of the files, as a new process would have. All other
+ * code shares another new evaluation, so that this run neither sees nor changes the first one's data.
+ */
+export class NewProcesses implements VariableRouter {
+  /** True if more nodes have restarted than were expected, so that the run proves nothing. */
+  isShortOfCopies = false;
+  /** The variables that hold an object from `setup`, which cannot be copied. */
+  readonly ofSetup: Set<SharedVariable> = new Set();
+  private readonly world: World;
+  private readonly isShared: (variable: SharedVariable) => boolean;
+  private readonly shared: ModuleCopy;
+  private readonly unused: ModuleCopy[];
+  private readonly copies = new Map<RunningNode, ModuleCopy>();
+  /** The variables that `setup` uses, each with its content before that. */
+  private readonly beforeSetup = new Map<SharedVariable, Snapshot>();
+
+  /**
+   * @param restarts the number of evaluations to prepare. The top level of a file may read the
+   *   host's files, so it cannot run inside a node
+   * @param isKept returns true for a variable that shall survive a crash
+   */
+  constructor(
+    world: World,
+    { modules, ofTest }: VariableUses,
+    restarts: number,
+    isKept: (variable: SharedVariable) => boolean,
+  ) {
+    const evaluate = (): ModuleCopy => new Map([...modules].flatMap((one) => [...one.copy()]));
+    this.world = world;
+    this.isShared = (one) => ofTest.has(one) || this.ofSetup.has(one) || isKept(one);
+    this.shared = evaluate();
+    this.unused = Array.from({ length: restarts }, evaluate);
+  }
+
+  cellOf(variable: SharedVariable): Cell {
+    const user = userIn(this.world);
+    const shared = this.shared.get(variable);
+    if (shared === undefined) return variable;
+    if (user !== 'setup') this.passOnSetup();
+    else if (!this.beforeSetup.has(variable))
+      this.beforeSetup.set(variable, snapshotOf(shared.value));
+    if (typeof user === 'string' || user.env.incarnation === 1 || this.isShared(variable))
+      return shared;
+    if (!this.copies.has(user)) {
+      this.isShortOfCopies ||= this.unused.length === 0;
+      this.copies.set(user, this.unused.pop() ?? this.shared);
+    }
+    return this.copies.get(user)!.get(variable)!;
+  }
+
+  /** Gives every process the values that `setup` has stored, which are its configuration. */
+  private passOnSetup(): void {
+    for (const [variable, before] of this.beforeSetup) {
+      const { value } = this.shared.get(variable)!;
+      if (matchesSnapshot(value, before)) continue;
+      if (!isData(value)) this.ofSetup.add(variable);
+      else for (const copy of this.unused) copy.get(variable)!.value = copyData(value);
+    }
+    this.beforeSetup.clear();
+  }
+}
+
+/** Returns true if a value and its copy have no object in common. */
+function isData(value: unknown): boolean {
+  const parts = snapshotOf(value);
+  const copied = snapshotOf(copyData(value));
+  return parts?.every((part, i) => !(part instanceof Object) || part !== copied![i]) === true;
+}
