@@ -73,6 +73,6 @@ export class TestRunner implements TestHost {
     const { summary, header } = await sweep(runs, job, this.interrupted, {
       onRun: (result) => test.onResult(result, options, results.push(result)),
     });
-    return { options, range: plannedRange(runs, test), results, summary, demands: header };
+    return { options, range: plannedRange(runs, test), results, summary, bounds: header };
   }
 }

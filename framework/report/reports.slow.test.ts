@@ -36,7 +36,8 @@ const bad: RunResult = {
 const { check: _, reason: __, story: ___, ...rest } = bad;
 const good: RunResult = { ...rest, seed: '8', verdict: 'pass' };
 const probes = [{ name: 'p<', within: 1 }];
-const summary = summarise('a/b', [bad, good], probes, false);
+const { tooLow } = summarise('a/b', [good], probes, false);
+const summary = { ...summarise('a/b', [bad, good], probes, false), tooLow };
 
 describe('JUnit', () => {
   const file = junitFile([junitSuite(summary, [bad, good].map(junitCase))]);
@@ -45,9 +46,7 @@ describe('JUnit', () => {
     expect(file).toContain('<testsuite name="a/b" tests="3" failures="2" errors="0" skipped="0"');
     expect(file).toContain('<testcase classname="a/b" name="seed 8" time="1.234"/>');
     expect(file).toContain('name="all seeds"');
-    expect(file).toContain(
-      'message="probe &quot;p&lt;&quot; was never reached; expected within 1 seed"',
-    );
+    expect(file).toContain('&quot;p&lt;&quot; happened in no run, but should within 1 seed');
   });
 
   test('a crash is an error', () => {
@@ -83,8 +82,8 @@ describe('GitHub', () => {
     expect(lines[0]).toMatch(
       /^::error title=a\/b seed <i>7%3A failed check.*%250A"::<\/pre>.*%0A::error::no%0A1 of 2/,
     );
-    expect(lines[1]).toBe(
-      '::warning title=a/b%3A too little activity to trust the result::"p<" never happened',
+    expect(lines[1]).toContain(
+      '::warning title=a/b%3A too little activity to trust the result::"p<" happened in no run',
     );
   });
 

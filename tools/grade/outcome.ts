@@ -108,9 +108,7 @@ function warningFor(ran: number, seeds: number, summary: SweepSummary): string |
   if (summary.failures > 0) return undefined;
   if (ran === 0) return 'not run';
   if (ran < seeds) return `only ${ran} of ${seeds} seeds were run`;
-  const never = summary.probes.filter(({ status }) => status === 'never');
-  const remarks = never.map(({ name, within }) => `"${name}" did not happen in ${within} seeds`);
-  return [...remarks, ...summary.tooLow].join('; ') || undefined;
+  return summary.tooLow.join('; ') || undefined;
 }
 
 /** Returns the lab part whose skeleton ended a run by throwing `NotImplemented`, if any. */

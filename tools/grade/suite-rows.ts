@@ -114,15 +114,9 @@ export function besideStricter(ofCourse: SuiteRow, stricter: SuiteRow): SuiteRow
   return { ...ofCourse, stricter, exitCode };
 }
 
-function warningsFor({ failures, tooLow, probes, drift }: SweepSummary): string[] {
+function warningsFor({ tooLow, drift }: SweepSummary): string[] {
   if (drift !== undefined) return [drift];
-  // A failed test stops early, so warnings about missing activity would be misleading.
-  if (failures > 0) return [];
-  const never = probes.filter(({ status }) => status === 'never');
-  return [
-    ...tooLow.map((text) => `too little activity to trust the result: ${text}`),
-    ...never.map(({ name, within }) => `"${name}" never happened; expected within ${within} seeds`),
-  ];
+  return tooLow.map((text) => `too little activity to trust the result: ${text}`);
 }
 
 export function suiteTotal(name: string, rows: readonly SuiteRow[]): SuiteTotal {

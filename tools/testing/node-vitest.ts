@@ -13,8 +13,10 @@ export interface VitestTask {
   readonly timeout?: number;
   readonly concurrent?: boolean;
   readonly suite?: VitestTask;
+  readonly file?: VitestTask;
   readonly result?: {
-    readonly state: string;
+    state: string;
+    errors?: object[];
     readonly repeatCount?: number;
     /** Set once the task has ended. */
     readonly duration?: number;
@@ -87,6 +89,27 @@ export function callingTask(): VitestTask | undefined {
   return task?.result !== undefined && task.result.duration === undefined ? task : undefined;
 }
 
+/** The work that is left for the end of each suite or file. */
+const suiteEnds = new WeakMap<VitestTask, () => void>();
+
+/**
+ * Calls `check` when a suite or file has ended, and fails the suite if it throws. A hook would not
+ * do, because Vitest accepts none while the suite runs.
+ */
+export function onSuiteFinished(suite: VitestTask, check: () => void): void {
+  suiteEnds.set(suite, check);
+}
+
+function finishSuite(suite: VitestTask): void {
+  try {
+    suiteEnds.get(suite)?.();
+  } catch (error) {
+    const { name, message, stack } = error as Error;
+    suite.result!.state = 'fail';
+    (suite.result!.errors ??= []).push({ name, message, stack });
+  }
+}
+
 /** Returns true if other tests may run at the same time as a task. */
 export function isConcurrent(task: VitestTask | undefined): boolean {
   return task !== undefined && (task.concurrent === true || isConcurrent(task.suite));
@@ -103,23 +126,28 @@ export function timeLeftMs(task: VitestTask): number {
 interface VitestRunnerClass {
   readonly prototype: {
     onBeforeTryTask?: (test: VitestTask, ...rest: unknown[]) => unknown;
+    onAfterRunSuite?: (suite: VitestTask) => unknown;
     /** If this is set, Vitest calls it instead of a test's function. */
     runTask?: (test: VitestTask) => unknown;
   };
   getTestFn(test: VitestTask): () => unknown;
 }
 
-/** Observes the start of each attempt of a test. A hook would apply to only one test file. */
-function followAttempts(): void {
+/** Observes each attempt of a test, and each suite's end. A hook would apply to only one file. */
+function followRunner(): void {
   const { TestRunner } = (runningVitest() ?? {}) as { TestRunner?: VitestRunnerClass };
   if (TestRunner?.prototype.onBeforeTryTask === undefined) return;
   const runner = TestRunner.prototype;
-  const { onBeforeTryTask, runTask } = runner;
+  const { onBeforeTryTask, onAfterRunSuite, runTask } = runner;
   runner.onBeforeTryTask = function (test, ...rest) {
     bodyStartsMs.delete(test);
     if (isConcurrent(test)) concurrentTests.enterWith(test);
     else concurrentTests.disable();
     return onBeforeTryTask!.call(this, test, ...rest);
+  };
+  runner.onAfterRunSuite = function (suite) {
+    finishSuite(suite);
+    return onAfterRunSuite?.call(this, suite);
   };
   runner.runTask = function (test) {
     bodyStartsMs.set(test, realTimeMs());
@@ -127,4 +155,4 @@ function followAttempts(): void {
   };
 }
 
-followAttempts();
+followRunner();

@@ -85,8 +85,7 @@ describe('a sweep with too little activity fails', () => {
     const bounded = overSeeds(odd, { seeds: dull, atLeast: { done: 2 } });
 
     await expect(bounded).rejects.toThrow(
-      'too little activity to trust the result: the median run ' +
-        'had 1 "done", but at least 2 must occur',
+      'too little activity to trust the result: in 3 of 3 runs, "done" stayed below 2',
     );
     await expect(overSeeds(odd, { seeds: dull, atLeast: { done: 1 } })).resolves.toBeDefined();
   });
@@ -95,9 +94,7 @@ describe('a sweep with too little activity fails', () => {
     const demanding = { ...odd, probes: [], atLeast: { done: 2 } };
     const seeds = Array.from({ length: 20 }, (_, i) => `${i}1`);
 
-    await expect(overSeeds(demanding, { seeds })).rejects.toThrow(
-      'the median run had 1 "done", but at least 2 must occur',
-    );
+    await expect(overSeeds(demanding, { seeds })).rejects.toThrow('"done" stayed below 2');
     await expect(overSeeds(demanding, { seeds: dull })).resolves.toBeDefined();
     await expect(overSeeds(demanding, { seeds, profile: 'lan' })).resolves.toBeDefined();
   });

@@ -19,6 +19,7 @@ import { print } from '../../terminal/output.ts';
 import { pageWidth, textWidth } from '../../../framework/report/text/node-width.ts';
 import { validateView, viewOf } from '../../terminal/trace-view.ts';
 import { savedTestRun } from '../../../tools/grade/go/saved-trace.ts';
+import { judgedAlone } from '../../running/judged-alone.ts';
 import { Runs } from '../../runs.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject } from '../../options/subject.ts';
@@ -54,15 +55,17 @@ export async function stepCommand(what: string, options: ReplayOptions): Promise
     );
   }
   const view = viewOf(options);
-  const { scenario, choices, isOtherCode, job, recorded, file } = subject(what, options);
+  const found = subject(what, options);
+  const { scenario, choices, isOtherCode, job, recorded, file } = found;
   const interrupted = onInterrupt();
   const runs = await Runs.open(scenario, choices, interrupted);
   try {
     const { name, once } = runs.info;
     if (once)
       throw new UsageError(`${name} is a single measurement, so it has no trace to step through`);
-    const report = await runs.run({ ...job, recordFates: true }).catch(blaming(file));
-    if (report === undefined) return ExitCode.interrupted;
+    const done = await runs.run({ ...job, recordFates: true }).catch(blaming(file));
+    if (done === undefined) return ExitCode.interrupted;
+    const report = judgedAlone(found, done);
     const { result } = report;
     // The run killed its worker, so there is no trace to step through.
     if (result.digest === '') {

@@ -39,6 +39,7 @@ import { subject, type SubjectOptions } from '../../options/subject.ts';
 import { changeSinceTest, savedTestRun } from '../../../tools/grade/go/saved-trace.ts';
 import type { View } from '../../../framework/pack/view.ts';
 import { driftOf } from '../../running/drift.ts';
+import { judgedAlone } from '../../running/judged-alone.ts';
 import { VERSION } from '../../../framework/common/version.ts';
 import { planSize, type PlanSize } from '../../../framework/harness/shrink/plan-size.ts';
 import { shrinkingText } from '../../../framework/report/text/smaller-run.ts';
@@ -95,7 +96,8 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     const remarks = [changeSinceTest(what) ?? [], test.remarks].flat();
     return await showPage(pageOf(report, remarks, { ownViews }), () => out, options);
   }
-  const { scenario, choices, isOtherCode, job, file, recorded } = subject(what, options);
+  const found = subject(what, options);
+  const { scenario, choices, isOtherCode, job, file, recorded } = found;
   if (options.out === undefined && options.serve !== true) checkWritableFolder(OUTPUT);
   const interrupted = onInterrupt();
   const runs = await Runs.open(scenario, choices, interrupted);
@@ -123,8 +125,9 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     const shrunk = await other(SHRUNK);
     const original = shrunk === undefined ? await other(UNSHRUNK) : withSaved(report);
     // Only the run on which the page opens is recorded, because the original may be much longer.
-    const shown = await withCode(runs, withSaved(shrunk ?? report), options);
-    if (shown === undefined || interrupted.aborted) return ExitCode.interrupted;
+    const withSource = await withCode(runs, withSaved(shrunk ?? report), options);
+    if (withSource === undefined || interrupted.aborted) return ExitCode.interrupted;
+    const shown = judgedAlone(found, withSource);
     if (original !== undefined) {
       const plan = withoutLatest(shrunk === undefined ? join(what, UNSHRUNK) : file!);
       const { sizes } = runs.info;

@@ -3,6 +3,7 @@ import { describeTarget } from '../../../sim/faults/target.ts';
 import { withBug } from '../../definitions/define/implementation.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
 import { drawLinkedPlan } from '../../definitions/define/stored-plan.ts';
+import { asSingleRun } from '../../definitions/judge/demands.ts';
 import { UnknownNameError, type Registry } from '../../pack/registry.ts';
 import type { Scenario } from '../../definitions/define/scenario.ts';
 import type { KnownBug } from '../../definitions/define/known-bug.ts';
@@ -75,7 +76,7 @@ export async function executeSpec(
       );
     }
     return {
-      report,
+      report: { ...report, result: asSingleRun(report.result) },
       drawn,
       remarks: [...remarks, ...idle.values()],
       lastMoveProblem: idle.get(lastMove),

@@ -13,7 +13,7 @@ import { visible } from '../fold.ts';
  * and one if the sweep is vacuous.
  */
 export function annotations(summary: SweepSummary): string[] {
-  const { scenario, groups, tooLow, probes, seeds, drift } = summary;
+  const { scenario, groups, tooLow, seeds, drift } = summary;
   const failures = groups.map(({ smallest, count, tests }) => {
     const { reason = '', repro } = smallest;
     const often = tests?.join(', ') ?? `${count} of ${counted(seeds, 'seed')}`;
@@ -22,12 +22,10 @@ export function annotations(summary: SweepSummary): string[] {
   if (drift !== undefined) {
     failures.push(command('error', `${scenario}: not deterministic`, drift));
   }
-  const never = probes.filter(({ status }) => status === 'never').map(({ name }) => name);
-  const missing = [...tooLow, ...never.map((name) => `"${name}" never happened`)];
-  if (missing.length === 0) return failures;
+  if (tooLow.length === 0) return failures;
   return [
     ...failures,
-    command('warning', `${scenario}: too little activity to trust the result`, missing.join('\n')),
+    command('warning', `${scenario}: too little activity to trust the result`, tooLow.join('\n')),
   ];
 }
 

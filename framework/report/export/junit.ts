@@ -1,6 +1,5 @@
 import { isAsExpected, type RunResult } from '../../definitions/judge/result.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
-import { counted } from '../text/words.ts';
 import { attributes, escaped } from './xml.ts';
 import { sum } from '../../common/sum.ts';
 import { plainFailure, runFailure, type TestCase } from './test-case.ts';
@@ -25,18 +24,11 @@ export function junitCase(result: RunResult): TestCase {
  * nondeterministic sweep gets an extra failing test case.
  */
 export function junitSuite(
-  { scenario, tooLow, probes, drift, isInterrupted, otherTests }: SweepSummary,
+  { scenario, tooLow, drift, isInterrupted }: SweepSummary,
   seeds: readonly TestCase[],
 ): string {
-  const never = probes.filter(({ status }) => status === 'never');
   const missing = [
     ...tooLow.map((text) => `too little activity to trust the result: ${text}`),
-    ...never.map(
-      ({ name, within }) =>
-        `probe "${name}" was never reached; expected within ${counted(within, 'seed')}`,
-    ),
-    ...(otherTests?.parts?.every(({ outcome }) => outcome !== 'passed') ? ['no part passed'] : []),
-    ...(seeds.length === 0 && otherTests?.parts === undefined ? ['no seed ran'] : []),
     ...(drift === undefined ? [] : [drift]),
     ...(isInterrupted ? ['the sweep was interrupted'] : []),
   ];

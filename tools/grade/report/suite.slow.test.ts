@@ -114,7 +114,7 @@ describe('a row of the suite', () => {
 
     expect(row(resultOf())).toMatchObject({
       verdict: 'vacuous',
-      remarks: ['"a snapshot was installed" never happened; expected within 1 seeds'],
+      remarks: [expect.stringContaining('"a snapshot was installed" happened in no run')],
       exitCode: 2,
     });
     expect(row(resultOf(broken))).toMatchObject({ verdict: 'violation', remarks: [] });

@@ -165,11 +165,13 @@ test('the search reports no run that breaks an assumption of its scenario', asyn
       t.expect('nothing crashes', t.world.crashes === 0);
     },
   });
-  const warnings: string[] = [];
-  const { search } = await new SeedSearch((seed) => makePlan(scenario, seed)).run('1', {
-    run: (plan, how) => runPlan(scenario, plan, { ...how, host }),
-    warn: (text) => warnings.push(text),
-  });
+  const { plan, search, resultFrom } = await new SeedSearch((seed) => makePlan(scenario, seed)).run(
+    '1',
+    {
+      run: (one, how) => runPlan(scenario, one, { ...how, host }),
+    },
+  );
+  const { warnings = [] } = resultFrom((await runPlan(scenario, plan, { host })).result);
 
   expect(search.failedRun).toBeUndefined();
   expect(warnings[0]).toContain("breaks the scenario's assumptions");
