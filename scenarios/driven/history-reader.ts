@@ -5,8 +5,9 @@ import type { HistoryLine } from '../../framework/definitions/define/history.ts'
 import type { Check } from '../../framework/definitions/define/check.ts';
 import type { ScenarioTester } from '../../framework/harness/run/scenario-tester.ts';
 import { pack } from '../../sim/index.ts';
-import { FNV_PRIME, FNV_START } from '../../sim/kernel/digest.ts';
+import { FNV_START } from '../../sim/kernel/digest.ts';
 import { avalanche } from '../../sim/random/bits.ts';
+import { fold } from './state-hash.ts';
 
 type AnyOperation = Operation<unknown, unknown>;
 
@@ -75,12 +76,6 @@ export class HistoryReader {
 /** A put that has returned ErrMaybe becomes pending if the network delivers a request late. */
 function isUncertain({ status, output }: HistoryLine): boolean {
   return status === 'pending' || (output as { err?: unknown } | undefined)?.err === 'ErrMaybe';
-}
-
-function fold(start: number, text: string): number {
-  let hash = start;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), FNV_PRIME);
-  return hash;
 }
 
 function frozen<T>(value: T): T {

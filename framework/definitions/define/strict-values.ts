@@ -123,6 +123,20 @@ export function strictValue<T extends object>(value: T, guard: Guard = STRICT): 
   return new Proxy<Readonly<T>>(Object.freeze(value), guard);
 }
 
+const origins = new WeakMap<object, readonly unknown[]>();
+
+/** Like {@link strictValue}, for the first items of a list that only ever grows at its end. */
+export function strictPrefix<T>(growing: readonly T[], length: number): readonly T[] {
+  const prefix = strictValue(growing.slice(0, length));
+  origins.set(prefix, growing);
+  return prefix;
+}
+
+/** Returns the growing list of a result of {@link strictPrefix}, and otherwise undefined. */
+export function growingListOf(value: unknown): readonly unknown[] | undefined {
+  return origins.get(value as object);
+}
+
 /**
  * Like {@link strictValue}, but adds `fields` to `record`. A {@link LazyField} becomes a getter,
  * which is not enumerable, so that printing or comparing the record does not evaluate it.
