@@ -25,7 +25,7 @@ export interface Percentiles extends Readonly<Record<PercentileName, number>> {
 /** The time in which a fault that the user has named was in force. */
 export interface FaultWindow extends IntervalUs {
   readonly fault: string;
-  /** True for a loss or a latency. */
+  /** True for a latency, and for a loss that lets some messages through. */
   readonly slowsCalls: boolean;
 }
 

@@ -19,7 +19,6 @@ import {
 import type { RunResult } from '../../../definitions/judge/result.ts';
 import { titleOfPlan } from '../../experiment/identity.ts';
 import { faultSettings, optionName } from '../../experiment/fault-options.ts';
-import { isNetworkFault } from '../../experiment/internal/network-state.ts';
 import type { FaultAction } from '../../../../sim/index.ts';
 import { sum } from '../../../common/sum.ts';
 
@@ -172,6 +171,7 @@ function namedWindows(tester: ScenarioTester, endUs: number): FaultWindow[] {
       fault: fault.name,
       fromUs: 1000 * fault.atMs,
       untilUs: 1000 * (fault.untilMs ?? Infinity),
-      slowsCalls: isNetworkFault(fault),
+      // A cut stops calls, as a crash does, so hardly any start during it.
+      slowsCalls: fault.kind === 'delay' || (fault.kind === 'loss' && fault.ppm < 1_000_000),
     }));
 }
