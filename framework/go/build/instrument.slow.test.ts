@@ -48,6 +48,7 @@ describe.skipIf(!hasGo)('instrument', () => {
 
   test('a goto gets the hook of a loop', () => {
     expect(hooksIn('if !ok { goto retry }')).toBe('if !ok { { <Spin> goto retry } }');
+    expect(hooksIn('goto zurück; goto 再')).toBe('{ <Spin> goto zurück }; { <Spin> goto 再 }');
   });
 
   test.each([

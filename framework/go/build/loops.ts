@@ -13,9 +13,12 @@ export interface Loop {
 /** Text to insert into source code, and the offset at which to insert it. */
 export type Insertion = readonly [offset: number, text: string];
 
+/** Matches a `goto` statement. A name in Go may contain the letters and digits of any script. */
+const JUMP = /(?<![\p{L}\p{Nd}_])goto\s+[\p{L}\p{Nd}_]+/gu;
+
 /** Returns the insertions that run a statement before each `goto`, which may jump backwards. */
 export function beforeEachJump(code: string, statement: string): Insertion[] {
-  return [...code.matchAll(/\bgoto[ \t]+\w+/g)].flatMap(({ 0: jump, index }): Insertion[] => [
+  return [...code.matchAll(JUMP)].flatMap(({ 0: jump, index }): Insertion[] => [
     [index, `{ ${statement} `],
     [index + jump.length, ' }'],
   ]);
