@@ -107,7 +107,7 @@ jobs:
         with:
           node-version: 22
           cache: npm
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: ${{ matrix.go }}
           cache: false
@@ -124,7 +124,7 @@ jobs:
         with:
           node-version: 22
           cache: npm
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: '1.27'
           cache: false
@@ -146,7 +146,7 @@ jobs:
         with:
           node-version: 22
           cache: npm
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: '1.27'
           cache: false
