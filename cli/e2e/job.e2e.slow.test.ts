@@ -193,7 +193,7 @@ describe('a job over files', () => {
     ['--input no/*.txt', '--input: no file matches "no/*.txt"'],
     ['--input in/1.txt --out in', '--out: in is not empty'],
     ['--input /dev/null', '/dev/null: is not a regular file'],
-    ['--input binary', 'binary: is not a text file: it has a zero byte at offset 4'],
+    ['--input binary', 'binary: cannot be read: not a text file: it has a zero byte at offset 4'],
     ['--input latin', 'latin: cannot be read: the line at byte 2 is not valid UTF-8'],
     ['--input in/1.txt --impl combine.ts', 'map of in/1.txt, bytes 0 to 16230: no 2'],
     ['--input in/1.txt --impl lame.ts', '"reduce" must be a function'],

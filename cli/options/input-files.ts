@@ -1,16 +1,9 @@
-import {
-  closeSync,
-  openSync,
-  existsSync,
-  readdirSync,
-  readSync,
-  realpathSync,
-  statSync,
-} from 'node:fs';
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, join, posix } from 'node:path';
 import picomatch from 'picomatch';
 import { FileError } from '../../framework/common/file-error.ts';
-import { hasUtf16Mark, unreadable } from '../../framework/common/node-read-text.ts';
+import { unreadable } from '../../framework/common/node-read-text.ts';
+import { inputSize } from '../../framework/loader/load/node-input.ts';
 import { UsageError } from '../../framework/common/usage-error.ts';
 import { checkReads } from '../../framework/common/node-outputs.ts';
 
@@ -22,9 +15,6 @@ export interface InputFile {
 
 /** The characters that make a name a glob pattern. */
 const SPECIAL = /[*?[{]/;
-
-/** Number of bytes to inspect when checking that a file is text. */
-const LOOK_BYTES = 8192;
 
 /**
  * Expands the values of `--input` to a sorted list of text files. Patterns may use `*`, `?`,
@@ -104,31 +94,12 @@ function filesBelow(folder: string, depth: number, isWhole: IsWhole): string[] {
 
 /**
  * Returns the size of a text file in bytes.
- * @throws FileError if it is not UTF-8 text
+ * @throws FileError if it is not text
  */
 function textBytes(file: string): number {
   const stat = orFileError(file, () => statSync(file));
   if (!stat.isFile()) throw new FileError(file, 'is not a regular file');
-  const start = orFileError(file, () => startOf(file));
-  // Reject UTF-16, because the file is later read in pieces that cannot reveal its encoding.
-  if (hasUtf16Mark(start)) throw new FileError(file, 'is encoded as UTF-16; save it as UTF-8');
-  const zero = start.indexOf(0);
-  if (zero === -1) return stat.size;
-  throw new FileError(
-    file,
-    `is not a text file: it has a zero byte at offset ${zero}. ` +
-      'If it is UTF-16 text, save it as UTF-8',
-  );
-}
-
-function startOf(file: string): Buffer {
-  const fd = openSync(file, 'r');
-  try {
-    const start = Buffer.alloc(LOOK_BYTES);
-    return start.subarray(0, readSync(fd, start, 0, LOOK_BYTES, 0));
-  } finally {
-    closeSync(fd);
-  }
+  return orFileError(file, () => inputSize(file));
 }
 
 function orFileError<T>(file: string, work: () => T): T {

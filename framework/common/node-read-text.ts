@@ -80,13 +80,17 @@ function isPlain(bytes: Buffer): boolean {
 
 /** Removes a byte order mark and converts Windows line endings. */
 function plainText(text: string): string {
-  const start = text.startsWith('\uFEFF') ? text.slice(1) : text;
-  if (!start.includes('\r')) return start;
+  return withUnixLines(text.startsWith('\uFEFF') ? text.slice(1) : text);
+}
+
+/** Converts Windows line endings. */
+export function withUnixLines(text: string): string {
+  if (!text.includes('\r')) return text;
   // The result of `replaceAll` takes over 30 bytes per line, so split and join small pieces.
   const pieces: string[] = [];
-  for (let from = 0, to = 0; from < start.length; from = to) {
-    to = start.indexOf('\n', from + PIECE_BYTES) + 1 || start.length;
-    pieces.push(start.slice(from, to).split('\r\n').join('\n'));
+  for (let from = 0, to = 0; from < text.length; from = to) {
+    to = text.indexOf('\n', from + PIECE_BYTES) + 1 || text.length;
+    pieces.push(text.slice(from, to).split('\r\n').join('\n'));
   }
   return pieces.join('');
 }
@@ -160,11 +164,12 @@ function piecesOf(file: string): TextPieces {
   try {
     opened = openSync(file, 'r');
     if (fstatSync(opened).size > MAX_BYTES) throw new FileError(file, tooLarge(''));
+    const piece = Buffer.allocUnsafe(PIECE_BYTES);
     for (;;) {
-      const piece = Buffer.allocUnsafe(PIECE_BYTES);
       const count = readSync(opened, piece);
       if (count === 0) return pieces;
-      pieces.add(piece.subarray(0, count));
+      // A pipe may return one line per read, so only the bytes that were read are stored.
+      pieces.add(Buffer.from(piece.subarray(0, count)));
     }
   } catch (error) {
     throw unreadable(file, error);
@@ -180,8 +185,17 @@ export function unreadable(file: string, error: unknown): FileError {
   return new FileError(file, `cannot be read: ${code === 'ENOENT' ? 'no such file' : message}`);
 }
 
+/** Returns true if a file that starts with these bytes can only be decoded from its start. */
+export function needsWholeDecoding(start: Buffer): boolean {
+  return isGzip(start) || hasUtf16Mark(start);
+}
+
+function isGzip(bytes: Buffer): boolean {
+  return bytes[0] === 0x1f && bytes[1] === 0x8b;
+}
+
 function unpacked(bytes: Buffer, name: string): Buffer {
-  if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
+  if (!isGzip(bytes)) return bytes;
   try {
     const text = gunzipSync(bytes, { maxOutputLength: MAX_BYTES });
     const pieces = new TextPieces(name);

@@ -1,9 +1,10 @@
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { readInput } from './node-input.ts';
+import { inputSize, readInput } from './node-input.ts';
 
 let folder = '';
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-input-'))));
@@ -25,6 +26,19 @@ test('adjacent ranges of a file return each line exactly once', () => {
       for (const piece of whole) expect(piece).toMatch(/\n$/);
     }),
   );
+});
+
+test.each<[string, (text: string) => Buffer]>([
+  ['UTF-8', (text) => Buffer.from(text)],
+  ['UTF-16', (text) => Buffer.from(text, 'utf16le')],
+  ['gzip', (text) => gzipSync(text)],
+])('a file from Windows in %s gives the clean text, wherever it is split', (name, encode) => {
+  const file = join(folder, name);
+  writeFileSync(file, encode('\uFEFFpears,3\r\nlöwe\r\n\r\n\uFEFFend'));
+  const size = inputSize(file);
+  for (let cut = 1; cut < size; cut++) {
+    expect(readInput(file, 0, cut) + readInput(file, cut, size)).toBe('pears,3\nlöwe\n\n\uFEFFend');
+  }
 });
 
 test('a line that is longer than the read buffer is returned whole', () => {
