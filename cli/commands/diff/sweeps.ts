@@ -1,6 +1,8 @@
 import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import { sweepChanges, type SweepChanges } from '../../../framework/report/diff/sweep-changes.ts';
 import { StoredSweep } from '../../../framework/report/store/node-sweep-file.ts';
+import { counted } from '../../../framework/report/text/words.ts';
+import { FileError } from '../../../framework/common/file-error.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
 import { jobsFor } from '../../options/jobs.ts';
 import { ProgressLine } from '../../terminal/progress.ts';
@@ -29,7 +31,7 @@ export async function diffSweeps(
     throw new UsageError(`cannot compare ${paths.length} sweeps; give one or two`);
   const { scenario } = before.header;
   if (after === undefined) {
-    const old = [...before.results()];
+    const old = wholeResults(before);
     const now = await rerunSweep(before, old, interrupted);
     return now && sweepChanges(scenario, old, now);
   }
@@ -37,7 +39,18 @@ export async function diffSweeps(
     const names = `${scenario} and ${after.header.scenario}`;
     throw new UsageError(`cannot compare sweeps of different scenarios: ${names}`);
   }
-  return sweepChanges(scenario, before.results(), after.results());
+  return sweepChanges(scenario, wholeResults(before), wholeResults(after));
+}
+
+/** @throws FileError if results may be missing, which a comparison would take for unchanged ones */
+function wholeResults(sweep: StoredSweep): RunResult[] {
+  const results = [...sweep.results()];
+  if (sweep.summary?.seeds === results.length) return results;
+  throw new FileError(
+    sweep.path,
+    `is unfinished or damaged after ${counted(results.length, 'seed')}; ` +
+      'repeat its sweep with --resume, and then compare',
+  );
 }
 
 /** Reruns the seeds of a saved sweep with its options and the current code. */

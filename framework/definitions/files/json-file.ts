@@ -68,15 +68,25 @@ export function parseJson(text: string, file: string): unknown {
  * @throws FileError that names the first five invalid fields
  */
 export function validate<T>(schema: z.ZodType<T>, value: unknown, file: string, text = ''): T {
-  const parsed = schema.safeParse(value);
-  if (parsed.success) return parsed.data;
-  const problems = parsed.error.issues.slice(0, 5).map((issue) => {
+  try {
+    const parsed = schema.safeParse(value);
+    if (parsed.success) return parsed.data;
+    throw new FileError(file, describeIssues(parsed.error.issues, value, text));
+  } catch (error) {
+    // A schema recurses, so its stack overflows before that of the code which uses the value.
+    if (!(error instanceof RangeError)) throw error;
+    throw new FileError(file, 'has lists or objects that are nested too deeply; flatten them');
+  }
+}
+
+function describeIssues(issues: readonly z.core.$ZodIssue[], value: unknown, text: string): string {
+  const problems = issues.slice(0, 5).map((issue) => {
     const key = issue.code === 'unrecognized_keys' ? issue.keys.slice(0, 1) : [];
     return (
       linePrefix(text, lineOfField(text, [...issue.path, ...key])) + describeField(issue, value)
     );
   });
-  throw new FileError(file, problems.join('; '));
+  return problems.join('; ');
 }
 
 /**
