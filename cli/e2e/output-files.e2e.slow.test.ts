@@ -157,6 +157,7 @@ describe.for(RUNNABLE)('%s', ([line, input]) => {
     write('ben.ZIP', zipOf([]));
     fs.symlinkSync('anna.ts', at('link'));
     await expectRefusal(`${line}=anna.ts`, 'anna.ts looks like source code');
+    await expectRefusal(`${line}=missing/../anna.ts`, 'anna.ts looks like source code');
     await expectRefusal(`${line}=link`, 'link looks like source code');
     await expectRefusal(`${line}=ben.ZIP`, 'ben.ZIP looks like an archive');
     await expectRefusal(`${line}=saved`, 'saved: is a folder');
@@ -165,15 +166,21 @@ describe.for(RUNNABLE)('%s', ([line, input]) => {
     fs.symlinkSync(input, at('alias'));
     await expectRefusal(`${line}=./${input}`, `./${input} is an input of this command`);
     await expectRefusal(`${line}=alias`, 'alias is an input of this command');
+    await expectRefusal(`${line}=missing/../${input}`, 'is an input of this command');
+    fs.linkSync(at(input), at('twin'));
+    await expectRefusal(`${line}=twin`, 'twin is an input of this command');
   });
 
-  test('replaces an earlier output through a link, and keeps its permissions', async () => {
+  test('overwrites an earlier output through a link, which stays the same file', async () => {
     write('kept/report', 'earlier');
     fs.chmodSync(at('kept/report'), 0o640);
     fs.symlinkSync('kept/report', at('link'));
+    // The access control list and a mount belong to the file, just as its other names do.
+    fs.linkSync(at('kept/report'), at('twin'));
     await faultlab(`${line}=link`);
 
     expect(read('link').length).toBeGreaterThan(50);
+    expect(read('twin')).toBe(read('link'));
     expect(fs.readlinkSync(at('link'))).toBe('kept/report');
     expect(fs.statSync(at('link')).mode & 0o777).toBe(0o640);
     expect(fs.readdirSync(at('kept'))).toEqual(['report']);
@@ -202,6 +209,7 @@ describe.each(FOLDERS)('%s', (line, file) => {
   test('refuses a folder with an earlier result, and a path that cannot be written', async () => {
     write(`full/${file}`, 'earlier');
     await expectRefusal(`${line}=full`, 'choose a');
+    await expectRefusal(`${line}=missing/../full`, 'choose a');
     await expectRefusal(`${line}=words.txt`, 'words.txt: is not a folder');
     await expectRefusal(`${line}=words.txt/x`, 'words.txt/x: cannot be written');
   });
@@ -216,7 +224,58 @@ describe.each(FOLDERS)('%s', (line, file) => {
     expect(fs.statSync(at('real')).mode & 0o777).toBe(0o750);
   });
 
-  test('leaves no file on a full disk', () => expectFailedWrite(`${line}=new`, 'new/'));
+  test('leaves no file on a full disk', () => expectFailedWrite(`${line}=new`, 'new'));
+});
+
+/** Runs a command that is killed at the `count`th rename or link whose target matches a pattern. */
+function runKilled(line: string, target: RegExp, count = 1): void {
+  const hook = join(root, 'kill.cjs');
+  fs.writeFileSync(
+    hook,
+    `const fs = require('fs');
+    let left = ${count};
+    for (const name of ['renameSync', 'linkSync']) {
+      const real = fs[name];
+      fs[name] = (from, to) => {
+        if (${target}.test(to) && --left === 0) process.kill(process.pid, 'SIGKILL');
+        real(from, to);
+      };
+    }
+    require('module').syncBuiltinESMExports();`,
+  );
+  const words = ['--require', hook, MAIN, ...line.split(' ')];
+  expect(spawnSync(process.execPath, words, { cwd }).signal).toBe('SIGKILL');
+}
+
+describe.each([FOLDERS[0][0], 'init kv'])('the set of files of %s', (line) => {
+  const namesIn = (folder: string): string[] =>
+    fs.readdirSync(at(folder), { recursive: true, encoding: 'utf8' }).toSorted();
+  const expectRepeat = async (): Promise<void> => {
+    expect((await faultlab(`${line} new`)).code).toBe(0);
+    await faultlab(`${line} whole`);
+    expect(namesIn('new')).toEqual(namesIn('whole'));
+    expect(fs.readdirSync(cwd).filter((name) => name.includes('unfinished'))).toEqual([]);
+  };
+
+  test('is absent after a kill or a full disk, and the same command then works', async () => {
+    expectFailedWrite(`${line} new`, 'new');
+    runKilled(`${line} new`, /unfinished/, 2);
+    expect(fs.existsSync(at('new'))).toBe(false);
+    await expectRepeat();
+  });
+
+  test('is completed after a kill during its move into an existing folder', async () => {
+    fs.mkdirSync(at('new'));
+    runKilled(`${line} new`, /\/new\/[^/]+$/, 3);
+    await expectRepeat();
+  });
+
+  test('does not take back a file that the user has edited since the kill', async () => {
+    fs.mkdirSync(at('new'));
+    runKilled(`${line} new`, /\/new\/[^./][^/]*$/, 2);
+    write(`new/${fs.readdirSync(at('new')).find((name) => !name.startsWith('.'))}`, 'my work');
+    await expectRefusal(`${line} new`, 'is not empty');
+  });
 });
 
 describe('a regression', () => {
@@ -231,6 +290,13 @@ describe('a regression', () => {
   test('is neither emptied nor created on a full disk', () => {
     expectFailedWrite(UPDATE, 'moved.json');
     expectFailedWrite(`${SAVE} new`, 'new.json');
+  });
+
+  test('leaves no temporary or empty file after a kill', () => {
+    const before = userFiles();
+    runKilled(UPDATE, /moved\.json$/);
+    runKilled(`${SAVE} new`, /new\.json$/);
+    expect(userFiles()).toEqual(before);
   });
 
   test('is updated through a link, and keeps its permissions', async () => {
@@ -295,6 +361,33 @@ test('a trace replaces an earlier one, although a plan has the same extension', 
   await faultlab(line);
 
   expect((await faultlab(line)).code).toBe(0);
+});
+
+test('a damaged sweep is not compared, and --resume repairs it', async () => {
+  const [sweep, file] = [
+    'sweep kv/reliable-put --count 3',
+    '.faultlab/kv/reliable-put/sweep.jsonl',
+  ];
+  await faultlab(sweep);
+  const whole = read(file);
+  write('whole.jsonl', whole);
+  const lines = whole.split('\n');
+  for (const damaged of [lines.toSpliced(3, 1), lines.slice(0, 2), [whole.slice(0, -20), '']]) {
+    write(file, damaged.join('\n'));
+    await expectRefusal(`diff whole.jsonl ${file}`, 'sweep.jsonl: is unfinished or damaged');
+    await expectRefusal(`diff ${file}`, 'sweep.jsonl: is unfinished or damaged');
+    expect((await faultlab(`${sweep} --resume`)).code).toBe(0);
+    expect((await faultlab(`diff whole.jsonl ${file}`)).code).toBe(0);
+  }
+});
+
+test('a plan that is nested too deeply is refused', async () => {
+  const deep = `"params": { "deep": ${'['.repeat(50_000)}${']'.repeat(50_000)},`;
+  write('deep.json', read('saved/plan.json').replace('"params": {', deep));
+  await expectRefusal(
+    'run deep.json',
+    'deep.json: has lists or objects that are nested too deeply',
+  );
 });
 
 test('a table does not replace an archive that has no extension', async () => {

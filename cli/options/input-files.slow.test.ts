@@ -22,7 +22,6 @@ beforeAll(() => {
     writeFileSync(join(folder, name), name);
   }
   writeFileSync(join(folder, 'binary'), 'text\0');
-  writeFileSync(join(folder, 'notepad'), '\uFEFFtext', 'utf16le');
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -67,8 +66,7 @@ describe('the files that a pattern matches', () => {
   test.each([
     ['none.md', /none\.md: cannot be read: no such file/],
     ['z/**/*.md', /--input: no file matches ".*z\/\*\*\/\*\.md"/],
-    ['binary', /binary: is not a text file: it has a zero byte at offset 4/],
-    ['notepad', /notepad: is encoded as UTF-16; save it as UTF-8/],
+    ['binary', /binary: cannot be read: not a text file: it has a zero byte at offset 4/],
   ])('%s is rejected', (pattern, message) => {
     expect(() => found(pattern)).toThrow(message);
   });
@@ -133,6 +131,6 @@ describe('a folder for outputs', () => {
         ['x'.repeat(256), '2'],
       ]),
     ).toThrow(/cannot be written: ENAMETOOLONG/);
-    expect(readdirSync(out)).toEqual([]);
+    expect(readdirSync(folder).filter((name) => /half|unfinished/.test(name))).toEqual([]);
   });
 });

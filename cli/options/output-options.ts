@@ -4,6 +4,7 @@ import { extname } from 'node:path';
 import { Option, type Command } from 'commander';
 import { destinationOf } from '../../framework/common/node-destination.ts';
 import {
+  areHardLinks,
   checkReads,
   declareOutputs,
   existingOutputs,
@@ -38,7 +39,7 @@ export function checkOutputOptions(command: Command): void {
     file,
   }));
   checkOutputs([...named, ...reports], namedInputs(command));
-  for (const output of existingOutputs().values()) rejectLikeOperand(output, command.args);
+  for (const [path, output] of existingOutputs()) rejectLikeOperand(output, path, command.args);
 }
 
 /**
@@ -47,6 +48,7 @@ export function checkOutputOptions(command: Command): void {
  * @throws UsageError or FileError if an output must not or cannot be written
  */
 export function checkOutputs(outputs: readonly Output[], inputs: readonly string[]): void {
+  declareOutputs(outputs);
   const files = new Map<string, Output>();
   for (const output of outputs) {
     const { option, file } = output;
@@ -57,12 +59,11 @@ export function checkOutputs(outputs: readonly Output[], inputs: readonly string
     const to = destinationOf(file);
     if (to.kind !== 'entry') continue;
     if ((to.stats?.size ?? 0) > 0) rejectValuable(output, to.path);
-    const other = files.get(to.path);
+    const other = [...files].find(([path]) => path === to.path || areHardLinks(path, to.path))?.[1];
     if (other !== undefined)
       throw new UsageError(`${other.option} and ${option} both name ${file}; use different files`);
     files.set(to.path, output);
   }
-  declareOutputs([...files.values()]);
   checkReads(inputs);
 }
 
@@ -78,10 +79,14 @@ function rejectValuable({ option, file }: Output, realPath: string): void {
 }
 
 /** With `--html *.jsonl`, the value of the option has the same extension as the operands. */
-function rejectLikeOperand({ option, file }: Output, operands: readonly string[]): void {
-  const extension = extname(file);
-  const operand = operands.find((one) => extension !== '' && extname(one) === extension);
-  if (operand === undefined || isEmptyOrTrace(file)) return;
+function rejectLikeOperand(
+  { option, file }: Output,
+  realPath: string,
+  operands: readonly string[],
+): void {
+  const extensions = [extname(file), extname(realPath)];
+  const operand = operands.find((one) => extname(one) !== '' && extensions.includes(extname(one)));
+  if (operand === undefined || isEmptyOrTrace(realPath)) return;
   throw new UsageError(
     `${option}: ${file} looks like an input, as ${operand} is, and would be replaced; put the ` +
       `name of the output directly after ${option.split(' ')[0]}, or remove that file`,

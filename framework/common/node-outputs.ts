@@ -2,7 +2,8 @@
  * Keeps a command from replacing a file that it reads. The command declares the existing files that
  * its options name as outputs, and the code that reads a file reports it here.
  */
-import { realpathSync } from 'node:fs';
+import { statSync } from 'node:fs';
+import { existingEntry } from './node-destination.ts';
 import { UsageError } from './usage-error.ts';
 
 /** A file that an option names as an output. */
@@ -21,7 +22,7 @@ export function declareOutputs(declared: readonly Output[]): void {
   outputs.clear();
   readOutputs.clear();
   for (const output of declared) {
-    const path = realPath(output.file);
+    const path = existingEntry(output.file);
     if (path !== undefined) outputs.set(path, output);
   }
 }
@@ -64,14 +65,13 @@ function refusal({ option, file }: Output): UsageError {
 }
 
 function outputAt(file: string): Output | undefined {
-  return outputs.size === 0 ? undefined : outputs.get(realPath(file) ?? '');
+  const path = outputs.size === 0 ? undefined : existingEntry(file);
+  if (path === undefined) return undefined;
+  return outputs.get(path) ?? [...outputs].find(([other]) => areHardLinks(path, other))?.[1];
 }
 
-function realPath(file: string): string | undefined {
-  try {
-    return realpathSync.native(file);
-  } catch {
-    // The code that reads or writes the file reports the error.
-    return undefined;
-  }
+/** Returns true if two paths are names of one file, so that writing one changes the other. */
+export function areHardLinks(path: string, other: string): boolean {
+  const [a, b] = [path, other].map((one) => statSync(one, { bigint: true, throwIfNoEntry: false }));
+  return a !== undefined && a.nlink > 1 && a.ino === b?.ino && a.dev === b.dev;
 }

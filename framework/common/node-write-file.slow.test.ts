@@ -1,7 +1,9 @@
-import * as fs from 'node:fs';
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { declareOutputs } from './node-outputs.ts';
 import { checkWritable, writeFile } from './node-write-file.ts';
 
 let folder = '';
@@ -10,7 +12,12 @@ beforeEach(() => {
   folder = fs.mkdtempSync(join(tmpdir(), 'faultlab-write-'));
   file = join(folder, 'file');
 });
-afterEach(() => fs.rmSync(folder, { recursive: true }));
+afterEach(() => {
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
+  declareOutputs([]);
+  fs.rmSync(folder, { recursive: true });
+});
 
 const read = (path: string): string => fs.readFileSync(path, 'utf8');
 
@@ -32,6 +39,39 @@ test('a failed write leaves the old content and no temporary file', () => {
   expect(() => writeFile(file, failing())).toThrow(/^half-way$/);
   expect(fs.readdirSync(folder)).toEqual(['file']);
   expect(read(file)).toBe('before');
+});
+
+/** Declares the file as an output, whose writes fail if they start at an offset that matches. */
+function failingOutput(fails: (offset: number) => boolean): void {
+  const { writeSync } = fs;
+  fs.writeFileSync(file, 'before');
+  declareOutputs([{ option: '--csv', file }]);
+  vi.spyOn(fs, 'writeSync').mockImplementation((...args: unknown[]) => {
+    if (typeof args[4] === 'number' && fails(args[4]))
+      throw Object.assign(new Error('ENOSPC: no space left on device'), { code: 'ENOSPC' });
+    return Reflect.apply(writeSync, fs, args) as number;
+  });
+  syncBuiltinESMExports();
+}
+
+test('an output keeps its old content if the disk fills up half-way', () => {
+  failingOutput((offset) => offset > 50_000);
+  expect(() => writeFile(file, 'x'.repeat(200_000))).toThrow(`${file}: cannot be written: ENOSPC`);
+  expect(read(file)).toBe('before');
+  writeFile(file, 'new');
+  expect(read(file)).toBe('new');
+});
+
+test('if an output is only partly written, the error names a private copy', () => {
+  failingOutput((offset) => offset === 0);
+  let copy = '';
+  try {
+    writeFile(file, 'the new content');
+  } catch (error) {
+    copy = /is only partly written: .* from (.*)$/.exec((error as Error).message)![1]!;
+  }
+  expect([read(copy), fs.statSync(copy).mode & 0o777]).toEqual(['the new content', 0o600]);
+  fs.rmSync(copy);
 });
 
 test('a new file does not replace one that appears while it is written', () => {

@@ -53,7 +53,7 @@ import { withReporter } from '../../reporters/with-reporter.ts';
 import { rangeText } from '../../../framework/definitions/define/seed-range.ts';
 import { clean } from '../../../framework/report/fold.ts';
 import { typeErrorLines, typeErrors } from './watch/type-errors.ts';
-import { destinationOf } from '../../../framework/common/node-destination.ts';
+import { destinationOf, existingEntry } from '../../../framework/common/node-destination.ts';
 import { checkReads } from '../../../framework/common/node-outputs.ts';
 
 export interface GradeOptions extends JobsOption, ModeOptions, PackOptions, ReporterOptions {
@@ -91,7 +91,8 @@ export async function gradeCommand(
   options: GradeOptions,
 ): Promise<number> {
   // Upload services remove extensions, so the name of a submission may not reveal an archive.
-  if (options.csv !== undefined && existsSync(options.csv) && hasArchiveContent(options.csv)) {
+  const table = options.csv === undefined ? undefined : existingEntry(options.csv);
+  if (table !== undefined && hasArchiveContent(table)) {
     throw new UsageError(
       `--csv: ${options.csv} is an archive, and would be replaced; put the name of the output ` +
         'directly after --csv',

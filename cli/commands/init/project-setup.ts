@@ -6,9 +6,9 @@ import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { hasUtf16Mark } from '../../../framework/common/node-read-text.ts';
 import { readSource } from '../../../framework/loader/user-code/node-source-text.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
-import { readManifest } from '../../options/manifest.ts';
+import { readManifest, type Manifest } from '../../options/manifest.ts';
 import { INSTALL_SCRIPT, INSTALLATIONS } from '../../options/project-version.ts';
-import { writeFile } from '../../../framework/common/node-write-file.ts';
+import { writeFile, type Content } from '../../../framework/common/node-write-file.ts';
 
 const SHARED = 'examples/skeletons/shared';
 
@@ -18,16 +18,30 @@ const IGNORED = ['node_modules/', '.faultlab/'];
 /** npm removes an unlisted package whenever it changes node_modules, and then runs one of these. */
 const HOOKS = ['postinstall', 'dependencies'];
 
+/** The files of the setup that belong in the project's repository. */
+export const SETUP_FILES: readonly string[] = ['.gitignore', INSTALL_SCRIPT];
+
 /**
  * Makes `npm install` in a project use the machine's installation of Faultlab. It keeps the user's
  * additions to the files that it changes, and may be called again.
- * @returns the files that belong in the project's repository
  */
-export function setUpProject(folder: string): string[] {
+export function setUpProject(folder: string): void {
+  for (const [name, content] of setupOf(folder, readManifest(folder)))
+    writeFile(join(folder, name), content);
+}
+
+/**
+ * Returns the files that {@link setUpProject} must create or change, and writes none of them.
+ * @param readme the text that README.md must have before the instructions for the setup
+ */
+export function setupOf(
+  folder: string,
+  manifest: Manifest,
+  readme: string = '',
+): Map<string, Content> {
   // The project imports the library, which a clone may not have built yet.
   updateBuild('library');
   updateBuild('declarations');
-  const manifest = readManifest(folder);
   delete manifest.dependencies?.['faultlab'];
   delete manifest.devDependencies?.['faultlab'];
   const scripts = (manifest.scripts ??= {});
@@ -37,15 +51,20 @@ export function setUpProject(folder: string): string[] {
       scripts[hook] = [`node ${INSTALL_SCRIPT}`, own ?? []].flat().join(' && ');
   }
   const shared = (name: string): string => readFileSync(packageFile(`${SHARED}/${name}`), 'utf8');
-  const files = {
-    'package.json': `${JSON.stringify(manifest, undefined, 2)}\n`,
-    [INSTALL_SCRIPT]: shared(INSTALL_SCRIPT),
-    [INSTALLATIONS]: `${JSON.stringify(installations(folder))}\n`,
-  };
-  for (const [name, text] of Object.entries(files)) writeFile(join(folder, name), text);
-  appendUnless(join(folder, 'README.md'), INSTALL_SCRIPT, shared('README.md'));
-  for (const name of IGNORED) appendUnless(join(folder, '.gitignore'), `\n${name}`, `${name}\n`);
-  return ['.gitignore', INSTALL_SCRIPT];
+  return new Map<string, Content>([
+    ['package.json', `${JSON.stringify(manifest, undefined, 2)}\n`],
+    [INSTALL_SCRIPT, shared(INSTALL_SCRIPT)],
+    [INSTALLATIONS, `${JSON.stringify(installations(folder))}\n`],
+    ...extended(folder, 'README.md', [
+      [readme, existsSync(join(folder, 'README.md')) ? `\n${readme}` : readme],
+      [INSTALL_SCRIPT, shared('README.md')],
+    ]),
+    ...extended(
+      folder,
+      '.gitignore',
+      IGNORED.map((name) => [`\n${name}`, `${name}\n`]),
+    ),
+  ]);
 }
 
 /** Returns the running installation, or the recorded ones if the project's own copy is running. */
@@ -57,13 +76,19 @@ function installations(folder: string): unknown {
   return JSON.parse(readFileSync(record, 'utf8'));
 }
 
-/** Appends text on a new line, unless the file contains `mark`. */
-export function appendUnless(file: string, mark: string, text: string): void {
-  if (!existsSync(file)) return writeFile(file, text);
-  const before = orFileError(file, readSource, 'read');
-  if (`\n${before}`.includes(mark)) return;
-  const gap = before === '' || before.endsWith('\n') ? '' : '\n';
+/** Returns a file with each text whose mark it lacks at its end, or nothing if it lacks none. */
+function extended(
+  folder: string,
+  name: string,
+  additions: readonly (readonly [mark: string, text: string])[],
+): [string, Content][] {
+  const file = join(folder, name);
+  const before = existsSync(file) ? orFileError(file, readSource, 'read') : '';
+  const texts = additions.filter(([mark]) => !`\n${before}`.includes(mark)).map(([, text]) => text);
+  if (texts.length === 0) return [];
+  if (before === '') return [[name, texts]];
   const bytes = readFileSync(file);
+  const gap = before.endsWith('\n') ? '' : '\n';
   // Decoding would damage a file in any other encoding, such as Windows-1252.
-  writeFile(file, [hasUtf16Mark(bytes) ? before : bytes, gap + text]);
+  return [[name, [hasUtf16Mark(bytes) ? before : bytes, gap, ...texts]]];
 }

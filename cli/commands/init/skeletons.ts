@@ -1,14 +1,16 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { Pack } from '../../../framework/pack/pack.ts';
-import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
+import { existingEntry } from '../../../framework/common/node-destination.ts';
+import { finishedEntries, writeFolder } from '../../../framework/report/store/node-whole-folder.ts';
 import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
 import { CONSOLE_TYPES } from '../../../framework/loader/user-code/console-types.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
-import { appendUnless, setUpProject } from './project-setup.ts';
+import type { Manifest } from '../../options/manifest.ts';
+import { SETUP_FILES, setupOf } from './project-setup.ts';
 import { labsIn, OWN_SYSTEM, type LabTemplate } from './template-names.ts';
-import { writeFile } from '../../../framework/common/node-write-file.ts';
+import { checkWritableFolder, writeFile } from '../../../framework/common/node-write-file.ts';
 
 /** The folder of the skeletons, where they are type-checked with the other sources. */
 const FOLDER = 'examples/skeletons';
@@ -35,20 +37,29 @@ const NEW_REPOSITORY = /^(\.git(hub|ignore|attributes)?|\.devcontainer|README\.m
  * @throws UsageError, FileError if the folder cannot be used
  */
 export function writeSkeleton(kind: string, folder: string): readonly string[] {
-  requireEmptyFolder(folder);
+  const existing = requireEmptyFolder(folder);
+  checkWritableFolder(folder);
+  // The README.md and .gitignore of an interrupted init must not count as the user's.
+  if (existingEntry(folder) !== undefined) writeFolder(folder, []);
   const values = valuesFor(kind, folder);
   const templates = labsIn(kind).length > 0 ? labTemplates(kind) : systemTemplates(kind);
   templates.set('globals.d.ts', CONSOLE_TYPES);
   if ([...templates.keys()].some((name) => name.endsWith('.test.ts'))) {
     templates.set('vitest.config.js', VITEST_CONFIG);
   }
-  const files = [...templates].map(([name, text]) => ({ name, text: filledIn(text, values) }));
-  for (const { name, text } of files) {
-    if (name === 'README.md' && existsSync(join(folder, name)))
-      appendUnless(join(folder, name), text, `\n${text}`);
-    else writeFile(join(folder, name), text, { isNew: true });
+  const texts = new Map([...templates].map(([name, text]) => [name, filledIn(text, values)]));
+  const names = [...texts.keys(), ...SETUP_FILES];
+  const manifest = JSON.parse(texts.get('package.json')!) as Manifest;
+  const readme = texts.get('README.md');
+  texts.delete('README.md');
+  const files = new Map([...texts, ...setupOf(folder, manifest, readme)]);
+  // The files of a new repository are extended first, because that step can be repeated.
+  for (const name of existing.filter((one) => files.has(one))) {
+    writeFile(join(folder, name), files.get(name)!);
+    files.delete(name);
   }
-  return [...files.map(({ name }) => name), ...setUpProject(folder)];
+  writeFolder(folder, files);
+  return names;
 }
 
 /** Returns the files of a project for one lab or all labs, by their path in the project. */
@@ -83,17 +94,17 @@ function readTemplate(source: string, name: string): string {
   return readFileSync(packageFile(`${source}/${name}`), 'utf8');
 }
 
-function requireEmptyFolder(folder: string): void {
+/** Returns the entries of the folder, which can only be those of a new repository. */
+function requireEmptyFolder(folder: string): string[] {
   if (folder === '') throw new UsageError('init: the folder name is empty');
-  const stat = orFileError(folder, () => statSync(folder, { throwIfNoEntry: false }), 'read');
-  if (stat === undefined) return;
-  if (!stat.isDirectory())
+  const path = existingEntry(folder);
+  if (path !== undefined && !statSync(path).isDirectory())
     throw new UsageError(`${folder} is a file; choose a new or empty folder`);
-  const names = orFileError(folder, () => readdirSync(folder), 'read');
+  const names = finishedEntries(folder);
   const first = names.find(
     (name) => name !== '.DS_Store' && !(names.includes('.git') && NEW_REPOSITORY.test(name)),
   );
-  if (first === undefined) return;
+  if (first === undefined) return names;
   throw new UsageError(
     `${folder} is not empty (it contains ${first}); choose a new or empty folder`,
   );

@@ -6,6 +6,8 @@ import { readText } from '../../common/node-read-text.ts';
 import type { RunResult } from '../../definitions/judge/result.ts';
 import { portableCode, portablePath, withFaultsPath } from '../../loader/load/node-code-paths.ts';
 import { withTags, withUnstored } from '../../definitions/define/stored-values.ts';
+import { makeFolder } from '../../common/node-make-folder.ts';
+import { OUTPUT } from './node-output-folder.ts';
 import { writeFile } from '../../common/node-write-file.ts';
 
 /** The folder in which a clone saves the plans of known bugs, which must continue to fail. */
@@ -29,7 +31,15 @@ export function writeRegression(
   const plan = withFaultsPath(withUnstored(regression.plan), (path) => portablePath(path, file));
   const { code } = plan;
   const stored = { ...regression, plan: { ...plan, code: code && portableCode(code, file) } };
-  writeFile(file, `${JSON.stringify(withTags(stored), undefined, 2)}\n`, { isNew });
+  const text = `${JSON.stringify(withTags(stored), undefined, 2)}\n`;
+  try {
+    // Regressions are committed, so a kill must leave no temporary file among them.
+    makeFolder(OUTPUT);
+    writeFile(file, text, { isNew, temporaryFolder: OUTPUT });
+  } catch {
+    // That folder may be read-only, or on another file system.
+    writeFile(file, text, { isNew });
+  }
 }
 
 /**
