@@ -34,7 +34,7 @@ const pages = () => {
  * @property {RegExp} [owns] matches the files of dist/ that are removed unless the build wrote them
  * @property {boolean} [isIncremental] true if `build` writes only what an edit has changed
  * @property {records.Part} [needs]
- * @property {boolean} [testsLabs] true if the part warns of the labs' module-level state
+ * @property {boolean} [testsLabs] true if the part must know of the labs' module-level state
  */
 
 /** @type {Record<records.Part, Recipe>} */

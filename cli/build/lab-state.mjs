@@ -1,5 +1,5 @@
-// Finds module-level state in the labs. Unlike a user's file, a lab is evaluated only once per
-// thread, so such state survives a simulated crash.
+// Finds module-level state in the labs. A built lab is evaluated only once per thread, so a lab
+// with such state is loaded like a user's file instead. A wrong guess therefore only costs time.
 
 import { SourceMap } from 'node:module';
 import { build } from 'esbuild';
@@ -44,11 +44,28 @@ export async function labVariablesIn(files) {
   /** @type {{ file0: Analysis }} */
   const { file0 } = await import(`data:text/javascript,${encodeURIComponent(analysis.code)}`);
   const map = new SourceMap(JSON.parse(labs.map));
-  const { variables } = file0.analyseModule(labs.code, (line, column) => {
+  const { variables, parsed, places } = file0.analyseModule(labs.code, (line, column) => {
     const entry = map.findEntry(line - 1, column - 1);
     // The bundler's own variables have no place in the sources.
     if (!('originalSource' in entry) || entry.generatedLine !== line - 1) return undefined;
     return `${entry.originalSource}:${entry.originalLine + 1}`;
   });
-  return [...variables];
+  const changed = new Set(variables.map(({ name }) => name));
+  return [...parsed.definitions]
+    .filter(([name, { value }]) => changed.has(name) || startsEmpty(name, value))
+    .map(([name]) => ({ name, where: String(places.get(name)) }));
+}
+
+/**
+ * Returns true if a variable's value has a part that is made to be filled, maybe through an alias.
+ * @type {(name: string, value: import('acorn').AnyNode | null | undefined) => boolean}
+ */
+function startsEmpty(name, value) {
+  if (value?.type === 'NewExpression') return value.arguments.length === 0;
+  if (value?.type === 'Property') return startsEmpty(name, value.value);
+  if (value?.type !== 'ArrayExpression' && value?.type !== 'ObjectExpression') return false;
+  const parts = 'elements' in value ? value.elements : value.properties;
+  // A constant such as NO_ENTRIES stays empty, and so does the bundler's object for exports.
+  if (parts.length === 0) return !/^[^a-z]*$|_exports\d*$/.test(name);
+  return parts.some((part) => startsEmpty(name, part));
 }

@@ -96,6 +96,16 @@ test.each([
   expect(out).toMatch(text);
 });
 
+test("a pack's node cannot keep its data in a module-level variable", async () => {
+  const kept = "t.expect('kept', ++starts === env.incarnation);";
+  const source = PACK.replace('env.log(rules.name(env.id));', kept);
+  writeFileSync(join(cwd, 'stateful.ts'), `let starts = 0;${source}`);
+  const { code, err } = await faultlab('run own/quiet --pack stateful.ts --crash n@2ms..4ms');
+
+  expect(err).toMatch(/survives the crash of n: starts \(stateful\.ts:1:5\)[^]*"kept"/);
+  expect(code).toBe(64);
+});
+
 test('a saved run remembers its pack', async () => {
   await faultlab('run own/quiet --seed 7 --pack own.ts');
   const { code, out } = await faultlab('replay .faultlab/own/quiet/7');

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { UsageError } from './usage-error.ts';
 import { packageFile } from './node-package-file.ts';
+import type { ModuleVariable } from './module-variable.ts';
 
 /** A part of dist/ that is built separately. */
 export type BuildPart = 'command' | 'library' | 'declarations' | 'viewer' | 'playground';
@@ -12,7 +13,7 @@ export type BuildInput = readonly [file: string, stamp: string, hash: string];
 
 interface LabState {
   /** The module-level variables of the five labs that appear to hold state. */
-  readonly labVariables: readonly { readonly name: string; readonly where: string }[];
+  readonly labVariables: readonly ModuleVariable[];
 }
 
 export interface BuildRecord extends LabState {
@@ -83,22 +84,7 @@ export function isCurrentBuild(id: string | undefined): boolean {
   return build!.compareInputs(library.inputs).changed.length === 0;
 }
 
-/** Returns the warning about the variables of a lab or scenario, or undefined if there are none. */
-export function moduleStateWarning(
-  owner: string,
-  variables: readonly { readonly name: string; readonly where: string }[],
-): string | undefined {
-  if (variables.length === 0) return undefined;
-  const names = variables.map(({ name, where }) => `${name} (${where})`).join(', ');
-  return (
-    `${owner} appears to keep state in module-level variables: ${names}. All nodes and runs ` +
-    'share such state, and it survives a simulated crash, so a test can pass although the code ' +
-    'loses data. Create the state in the function that starts the node.'
-  );
-}
-
-/** Returns a warning if a lab in the running command or library has module-level state. */
-export function labStateWarning(): string | undefined {
-  const { labVariables = [] } = commandSources() ?? updated.get('library') ?? {};
-  return moduleStateWarning('a lab', labVariables);
+/** Returns the module-level state of the labs in the running command or library of a clone. */
+export function labVariables(): readonly ModuleVariable[] {
+  return (commandSources() ?? updated.get('library'))?.labVariables ?? [];
 }

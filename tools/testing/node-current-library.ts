@@ -4,7 +4,7 @@ import type * as inspector from 'node:inspector';
 import { createRequire } from 'node:module';
 import { sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { labStateWarning, updateBuild } from '../../framework/common/node-clone.ts';
+import { updateBuild } from '../../framework/common/node-clone.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 
 /**
@@ -16,8 +16,6 @@ export function updateLibrary(): string | undefined {
   if (!import.meta.url.endsWith('.js')) return undefined;
   try {
     const record = updateBuild('library');
-    const labState = labStateWarning();
-    if (labState !== undefined) process.stderr.write(`warning: ${labState}\n`);
     if (record === undefined || record.builtMs < startedMs()) return undefined;
   } catch (error) {
     return (error as Error).message;

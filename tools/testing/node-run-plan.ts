@@ -14,7 +14,7 @@ import { killedRun } from '../../framework/loader/workers/killed-run.ts';
 import { realTimeMs } from '../../framework/loader/workers/node-thread-time.ts';
 import { assertionOf, comparisonText } from './node-assertion.ts';
 import { withinLimits } from './node-hang.ts';
-import { bundlesOf } from './node-loader.ts';
+import { bundlesOf, statefulLabsOf } from './node-loader.ts';
 import { isAbandoned, runRepeatably } from './node-repeat.ts';
 import { printNow, Stopped, type InCall } from './node-test-runner.ts';
 import { implementationOf, partsOf, type CodeUnderTest } from './node-code-under-test.ts';
@@ -32,8 +32,10 @@ export async function runInTest(
   { trace, recordCalls, ...how }: Partial<RunOptions> = {},
 ): Promise<Run> {
   const { call } = code;
-  const implementation = implementationOf(scenario, code);
-  const bundles = bundlesOf(scenario, ...partsOf(code));
+  const given = implementationOf(scenario, code);
+  const labs = await statefulLabsOf(scenario, given !== ours);
+  const implementation = labs ? implementationOf(scenario, { implementation: labs }) : given;
+  const bundles = bundlesOf(scenario, ...(labs ? [labs] : partsOf(code)));
   const mapStack = (stack: string): string => bundles.reduce((s, one) => one.mapStack(s), stack);
   // The heap and the builtins show only what loaded code does if nothing else changes them.
   const isObservable = bundles.length > 0 && call?.isConcurrent === false;
@@ -66,7 +68,7 @@ export async function runInTest(
     if (call?.isStopped !== true || isAbandoned(done.result)) return done;
     throw new Stopped(`${scenario.name} seed ${plan.seed} was stopped, because ${call.stopReason}`);
   };
-  const isReference = scenario.lab !== undefined && implementation === ours;
+  const isReference = scenario.lab !== undefined && given === ours;
   const run = await runRepeatably(execute, {
     scenario,
     code: partsOf(code),

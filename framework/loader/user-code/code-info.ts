@@ -1,6 +1,6 @@
 /** Describes loaded code as plain data, which a worker can send. */
 import type { LayerOrigin } from '../../definitions/define/code-runtime.ts';
-import type { ModuleVariable } from './internal/module-state.ts';
+import type { ModuleVariable } from '../../common/module-variable.ts';
 
 /** The file from which a solution exports a layer. */
 export interface LayerSource {

@@ -1,4 +1,5 @@
 import { identityOf } from '../../../framework/definitions/judge/result.ts';
+import { listVariables, MAX_VARIABLES } from '../../../framework/common/module-variable.ts';
 import { runOptionsOf, type GradeHost, type GradeJob, type LastRun } from './job.ts';
 import type { CodeInfo } from '../../../framework/loader/user-code/code-info.ts';
 
@@ -8,9 +9,6 @@ export interface SharedState {
   /** True if the same seed gave a different run. */
   readonly isNondeterministic: boolean;
 }
-
-/** The maximum number of variables that a message names. */
-const MAX_VARIABLES = 5;
 
 /**
  * Repeats the last run in a fresh worker, and again with module variables shared by all nodes. A
@@ -27,8 +25,7 @@ export async function findSharedState(
   const { file, test, result } = last;
   const options = runOptionsOf(job, file, test);
   const runner = host.newRunner(interrupted);
-  const names = variables.slice(0, MAX_VARIABLES).map(({ name, where }) => `${name} (${where})`);
-  const more = variables.length > names.length ? ', ...' : '';
+  const names = listVariables(variables);
   const found: SharedState[] = [];
   try {
     const runs = await runner.open(test.scenario, options, 1);
@@ -47,7 +44,7 @@ export async function findSharedState(
       });
     }
     if (identityOf(again.result) !== identityOf(result)) {
-      const which = names.length === 0 ? '' : ` The code modifies ${names.join(', ')}${more}.`;
+      const which = variables.length === 0 ? '' : ` The code modifies ${names}.`;
       found.push({
         isNondeterministic: true,
         text:
@@ -55,7 +52,7 @@ export async function findSharedState(
           `so it depends on more than its seed.${which}`,
       });
     }
-    if (names.length === 0) return found;
+    if (variables.length === 0) return found;
     const shared = await runs.run({ from, isTraced: false, sharesModules: true });
     if (shared === undefined || identityOf(shared.result) === identityOf(again.result)) {
       return found;
@@ -63,7 +60,7 @@ export async function findSharedState(
     found.push({
       isNondeterministic: false,
       text:
-        `keeps state in variables of a module: ${names.join(', ')}${more}. In Faultlab each node ` +
+        `keeps state in variables of a module: ${names}. In Faultlab each node ` +
         'gets its own copy, but nodes that run in one process would share them.',
     });
     return found;

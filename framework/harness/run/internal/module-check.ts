@@ -5,6 +5,7 @@
  * its test. If a restarted node finds one changed, the plan is run again with real restarts.
  */
 import { Trace, type World } from '../../../../sim/index.ts';
+import { listVariables, MAX_VARIABLES } from '../../../common/module-variable.ts';
 import { UserCodeError } from '../../../common/user-code-error.ts';
 import type { Plan } from '../../../definitions/define/plan.ts';
 import type { Run, RunOptions } from '../run-plan.ts';
@@ -29,9 +30,6 @@ interface RoutedRun<Router> {
 
 /** Runs the plan again. Each restarted node gets its own variables, except those that are kept. */
 type Repeat = (isKept: (variable: SharedVariable) => boolean) => Promise<RoutedRun<NewProcesses>>;
-
-/** The maximum number of variables that a message names. */
-const MAX_VARIABLES = 5;
 
 /**
  * Runs a plan, and repeats it if its pass may depend on a variable.
@@ -61,7 +59,7 @@ export async function checkModuleState(
   );
   if ('refusal' in outcome) throw new UserCodeError(outcome.refusal);
   if (outcome.gap === undefined) return run;
-  const gap = `whether a crash may reset ${namesOf(uses.suspects())}, because ${outcome.gap}`;
+  const gap = `whether a crash may reset ${listVariables(uses.suspects())}, because ${outcome.gap}`;
   return { ...run, result: { ...run.result, unchecked: [...(run.result.unchecked ?? []), gap] } };
 }
 
@@ -71,7 +69,7 @@ async function judgeRestarts(
   uses: VariableUses,
 ): Promise<{ readonly refusal: string } | { readonly gap: string | undefined }> {
   const real = await repeat(() => false);
-  const { verdict, check, checkTitle = check, reason } = real.run.result;
+  const { verdict, checkTitle = verdict, reason = '' } = real.run.result;
   if (verdict === 'pass') return { gap: undefined };
   if (verdict !== 'violation' && verdict !== 'crash') return { gap: `the run is then ${verdict}` };
   // The failure must come from the restarts, and not from a test that cannot run twice.
@@ -84,13 +82,14 @@ async function judgeRestarts(
   const suspects = uses.suspects().filter((one) => !real.router.ofSetup.has(one));
   const culprit = await findCulprit(repeat, suspects);
   const named = culprit === undefined ? suspects : [culprit];
-  const nodes = [...new Set(named.map((one) => uses.changed.get(one)))].join(', ');
+  const nodes = [...new Set(named.flatMap((one) => uses.findersOf(one)))].join(', ');
+  const failure = reason.includes(checkTitle) ? reason : `${checkTitle}: ${reason}`;
   return {
     refusal:
       `the run passes only because module-level state survives the crash of ${nodes}: ` +
-      `${namesOf(named)}.\nIf a restart resets that state, as in a real process, the run ` +
-      `fails "${checkTitle}": ${reason}\nDeclare a node's state in the function that starts the ` +
-      'node, and save what must survive. Declare the state of the test in setup().',
+      `${listVariables(named)}.\nIf a restart resets that state, as in a real process, the run ` +
+      `fails: ${failure}\nDeclare a node's state in the function that starts the node, and save ` +
+      'what must survive. Declare the state of the test in setup().',
   };
 }
 
@@ -155,9 +154,4 @@ function behaviourOf({ run, world }: RoutedRun<unknown>): string {
   return JSON.stringify([run.result.digest, run.history, shown], (_, value: unknown) =>
     typeof value === 'bigint' ? String(value) : value,
   );
-}
-
-function namesOf(variables: readonly SharedVariable[]): string {
-  const names = variables.slice(0, MAX_VARIABLES).map(({ name, where }) => `${name} (${where})`);
-  return [...names, ...(variables.length > names.length ? ['...'] : [])].join(', ');
 }

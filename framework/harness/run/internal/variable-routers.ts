@@ -2,7 +2,7 @@
 import type { World } from '../../../../sim/index.ts';
 import { copyData } from '../../../../sim/disk/copy-data.ts';
 import { isScenarioCallback, runningNode, type RunningNode } from '../../../nodejs/running-node.ts';
-import { TESTER } from '../scenario-tester.ts';
+import { TESTER, type ScenarioTester } from '../scenario-tester.ts';
 import type {
   Cell,
   ModuleCopy,
@@ -19,15 +19,19 @@ function userIn(world: World): RunningNode | 'setup' | 'test' {
   return node === undefined || node.env.id === TESTER || isScenarioCallback() ? 'test' : node;
 }
 
+function isClient({ env, run }: RunningNode): boolean {
+  return (run as ScenarioTester).programs.some(({ id }) => id === env.id);
+}
+
 /** Lets all code share the variables, and records who uses which. */
 export class VariableUses implements VariableRouter {
   readonly modules: Set<WatchedModule> = new Set();
-  /** The variables that the test uses. They are no node's memory, so no restart resets them. */
-  readonly ofTest: Set<SharedVariable> = new Set();
-  /** The variables that a restarted node may have found changed, each with the first such node. */
-  readonly changed: Map<SharedVariable, string> = new Map();
   /** The incarnations after a restart, each with the variables that it has used. */
   readonly restarted: Map<RunningNode, Set<SharedVariable>> = new Map();
+  /** The variables that a restarted node may have found changed, each with those nodes. */
+  private readonly changed = new Map<SharedVariable, RunningNode[]>();
+  private readonly ofTest = new Set<SharedVariable>();
+  private readonly ofClients = new Set<SharedVariable>();
   private readonly world: World;
 
   constructor(world: World) {
@@ -38,18 +42,34 @@ export class VariableUses implements VariableRouter {
     const user = userIn(this.world);
     this.modules.add(variable.module);
     if (user === 'test') this.ofTest.add(variable);
-    if (typeof user === 'string' || user.env.incarnation === 1) return variable;
+    if (typeof user === 'string') return variable;
+    if (isClient(user)) this.ofClients.add(variable);
+    if (user.env.incarnation === 1) return variable;
     const used = this.restarted.get(user) ?? this.restarted.set(user, new Set()).get(user)!;
-    const isDecided = used.has(variable) || this.changed.has(variable) || this.ofTest.has(variable);
-    if (!isDecided && !matchesSnapshot(variable.value, variable.initial))
-      this.changed.set(variable, user.env.id);
+    const isNew = !used.has(variable) && this.isMemoryOf(user, variable);
+    if (isNew && !matchesSnapshot(variable.value, variable.initial))
+      this.changed.set(variable, [...(this.changed.get(variable) ?? []), user]);
     used.add(variable);
     return variable;
   }
 
+  /**
+   * Returns true if a node's crash should reset a variable. A variable of the test is no node's
+   * memory. A client may check a server, so its variables are no server's memory.
+   */
+  isMemoryOf(node: RunningNode, variable: SharedVariable): boolean {
+    return !this.ofTest.has(variable) && (!this.ofClients.has(variable) || isClient(node));
+  }
+
   /** Returns the variables on whose survival the run may have relied. */
   suspects(): SharedVariable[] {
-    return [...this.changed.keys()].filter((variable) => !this.ofTest.has(variable));
+    return [...this.changed.keys()].filter((variable) => this.findersOf(variable).length > 0);
+  }
+
+  /** Returns the names of the restarted nodes that may have found a variable of theirs changed. */
+  findersOf(variable: SharedVariable): string[] {
+    const nodes = this.changed.get(variable)!.filter((node) => this.isMemoryOf(node, variable));
+    return nodes.map(({ env }) => env.id);
   }
 }
 
@@ -63,7 +83,7 @@ export class NewProcesses implements VariableRouter {
   /** The variables that hold an object from `setup`, which cannot be copied. */
   readonly ofSetup: Set<SharedVariable> = new Set();
   private readonly world: World;
-  private readonly isShared: (variable: SharedVariable) => boolean;
+  private readonly isReset: (node: RunningNode, variable: SharedVariable) => boolean;
   private readonly shared: ModuleCopy;
   private readonly unused: ModuleCopy[];
   private readonly copies = new Map<RunningNode, ModuleCopy>();
@@ -77,13 +97,17 @@ export class NewProcesses implements VariableRouter {
    */
   constructor(
     world: World,
-    { modules, ofTest }: VariableUses,
+    uses: VariableUses,
     restarts: number,
     isKept: (variable: SharedVariable) => boolean,
   ) {
-    const evaluate = (): ModuleCopy => new Map([...modules].flatMap((one) => [...one.copy()]));
+    const evaluate = (): ModuleCopy => new Map([...uses.modules].flatMap((one) => [...one.copy()]));
     this.world = world;
-    this.isShared = (one) => ofTest.has(one) || this.ofSetup.has(one) || isKept(one);
+    this.isReset = (node, one) =>
+      node.env.incarnation > 1 &&
+      uses.isMemoryOf(node, one) &&
+      !this.ofSetup.has(one) &&
+      !isKept(one);
     this.shared = evaluate();
     this.unused = Array.from({ length: restarts }, evaluate);
   }
@@ -95,8 +119,7 @@ export class NewProcesses implements VariableRouter {
     if (user !== 'setup') this.passOnSetup();
     else if (!this.beforeSetup.has(variable))
       this.beforeSetup.set(variable, snapshotOf(shared.value));
-    if (typeof user === 'string' || user.env.incarnation === 1 || this.isShared(variable))
-      return shared;
+    if (typeof user === 'string' || !this.isReset(user, variable)) return shared;
     if (!this.copies.has(user)) {
       this.isShortOfCopies ||= this.unused.length === 0;
       this.copies.set(user, this.unused.pop() ?? this.shared);

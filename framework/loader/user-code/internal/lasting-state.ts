@@ -1,7 +1,8 @@
 /** Finds the module-level variables of a scenario file whose values reach the next run. */
 import type { AnyNode, Identifier } from 'acorn';
 import { isFunction, keyName, nameNodeOf } from '../../../common/javascript/syntax.ts';
-import type { ModuleAnalysis, ModuleVariable } from './module-state.ts';
+import type { ModuleVariable } from '../../../common/module-variable.ts';
+import type { ModuleAnalysis } from './module-state.ts';
 import { walk, type Change } from '../../../common/javascript/variable-changes.ts';
 
 /** The ancestors of a node, the outermost first. */

@@ -40,6 +40,8 @@ const OWN_FOLDERS = ['dist', 'examples', 'systems', 'mapreduce', 'kvsrv', 'raft'
 interface CompileOptions {
   readonly edit: Edit | undefined;
   readonly isStrict: boolean;
+  /** True to bundle the labs of the running clone too, instead of importing the built ones. */
+  readonly includesLabs?: boolean;
 }
 
 /** Matches esbuild's errors that do not occur when code is bundled for Node.js. */
@@ -54,18 +56,22 @@ export async function compile(
   entry: Entry,
   name: string,
   modules: UserModules,
-  { edit, isStrict }: CompileOptions,
+  options: CompileOptions,
 ): Promise<CompiledCode> {
-  const maySimulate = !isStrict && edit === undefined;
+  const maySimulate = !options.isStrict && options.edit === undefined;
   try {
-    const plain = await cachedBundle(entry, modules, edit, maySimulate).catch((error: unknown) => {
-      if (
-        maySimulate &&
-        errorsOf(error).some(({ detail, text }) => detail === NODE_IMPORT || NEEDS_NODE.test(text))
-      )
-        return;
-      throw error;
-    });
+    const plain = await cachedBundle(entry, modules, options, maySimulate).catch(
+      (error: unknown) => {
+        if (
+          maySimulate &&
+          errorsOf(error).some(
+            ({ detail, text }) => detail === NODE_IMPORT || NEEDS_NODE.test(text),
+          )
+        )
+          return;
+        throw error;
+      },
+    );
     return plain === undefined || (maySimulate && usesNode(plain.code))
       ? await compileForNode(entry, name, modules)
       : await compilePlain(entry, plain, name, modules);
@@ -139,9 +145,9 @@ export async function withBundleCache<T>(cache: BundleCache, load: () => Promise
   }
 }
 
-const cachedBundle: typeof bundle = async (entry, modules, edit, marksGlobals) => {
-  const key = JSON.stringify([entry, edit, marksGlobals]);
-  const built = bundles?.plain.get(key) ?? (await bundle(entry, modules, edit, marksGlobals));
+const cachedBundle: typeof bundle = async (entry, modules, options, marksGlobals) => {
+  const key = JSON.stringify([entry, options.edit, marksGlobals]);
+  const built = bundles?.plain.get(key) ?? (await bundle(entry, modules, options, marksGlobals));
   bundles?.plain.set(key, built);
   return built;
 };
@@ -150,7 +156,7 @@ const cachedBundle: typeof bundle = async (entry, modules, edit, marksGlobals) =
 async function bundle(
   { file, source }: Entry,
   modules: UserModules,
-  edit: Edit | undefined,
+  { edit, includesLabs = false }: CompileOptions,
   marksGlobals: boolean,
 ): Promise<Bundle> {
   const folder = dirname(file);
@@ -162,7 +168,7 @@ async function bundle(
       ...bundleOptions(folder, marksGlobals),
       plugins: [
         resolution(Object.keys(modules), (path) => builtinModules.includes(path)),
-        runningCore(folder),
+        runningCore(folder, includesLabs),
         ...(edit === undefined ? [] : [editing(file, edit)]),
       ],
     },
@@ -196,13 +202,14 @@ function ownFileTest(entry: string): (path: string) => boolean {
  * Another checkout keeps its own labs, and shares only the simulator.
  * @param folder the folder of the entry, whose own index is bundled
  */
-function runningCore(folder: string): Plugin {
+function runningCore(folder: string, includesLabs: boolean): Plugin {
   const filter = /\/(sim|raft|kvsrv|mapreduce|shardkv)\/(?:index|public)\.ts$/;
   return {
     name: 'running-core',
     setup({ onResolve }) {
       onResolve({ filter }, ({ path, resolveDir, kind }) => {
         const name = filter.exec(path)![1]!;
+        if (includesLabs && name !== 'sim') return undefined;
         const own = resolve(realpathSync(packageFile('.')), name);
         const imported = dirname(resolve(resolveDir, path));
         const isOwn =
