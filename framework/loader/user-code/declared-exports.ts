@@ -4,7 +4,7 @@
  */
 import type { AnyNode, Identifier, Literal, Program } from 'acorn';
 import type { transform } from 'esbuild';
-import { boundNames } from '../../common/javascript/syntax.ts';
+import { boundNames, keyInPattern, keyName } from '../../common/javascript/syntax.ts';
 
 /** A name that a source file exports. */
 export interface DeclaredExport {
@@ -34,26 +34,51 @@ export async function declaredExports(
     return scannedExports(source);
   }
   if (!program.body.some(({ type }) => type.startsWith('Export'))) return commonJsExports(code);
-  const imported = program.body.flatMap((node) =>
-    node.type === 'ImportDeclaration' && isRelative(node.source)
-      ? node.specifiers.flatMap((one) =>
-          one.type === 'ImportSpecifier' && nameOf(one.imported) === one.local.name
-            ? [one.local.name]
-            : [],
-        )
-      : [],
-  );
+  const imported = importedNames(program);
   return program.body.flatMap((node): DeclaredExport[] => {
     if (node.type === 'ExportAllDeclaration' && !node.exported)
       return [{ name: ANY_NAME, isForwarded: true, isPossible: true }];
     if (node.type !== 'ExportNamedDeclaration' || node.declaration)
-      return definedNames(node).map((name) => ({ name, isForwarded: false }));
+      return definedNames(node).map((name) => ({ name, isForwarded: imported.get(name) === name }));
     return node.specifiers.map(({ local, exported }) => {
       const name = nameOf(exported);
-      const isImported = node.source ? isRelative(node.source) : imported.includes(name);
-      return { name, isForwarded: isImported && nameOf(local) === name };
+      const origin = node.source
+        ? isRelative(node.source) && nameOf(local)
+        : imported.get(nameOf(local));
+      return { name, isForwarded: origin === name };
     });
   });
+}
+
+/**
+ * Finds the top-level constants whose value is an export of another file of the user, and returns
+ * the name of that export for each. A namespace has the name {@link ANY_NAME}.
+ */
+function importedNames({ body }: Program): Map<string, string> {
+  const names = new Map<string, string>();
+  for (const node of body) {
+    if (node.type !== 'ImportDeclaration' || !isRelative(node.source)) continue;
+    for (const one of node.specifiers) {
+      if (one.type === 'ImportSpecifier') names.set(one.local.name, nameOf(one.imported));
+      if (one.type === 'ImportNamespaceSpecifier') names.set(one.local.name, ANY_NAME);
+    }
+  }
+  const originOf = (value: AnyNode): string | undefined => {
+    if (value.type === 'Identifier') return names.get(value.name);
+    if (value.type !== 'MemberExpression' || value.computed) return undefined;
+    return originOf(value.object) === ANY_NAME ? keyName(value.property) : undefined;
+  };
+  for (const node of body) {
+    const statement = node.type === 'ExportNamedDeclaration' ? node.declaration : node;
+    if (statement?.type !== 'VariableDeclaration' || statement.kind !== 'const') continue;
+    for (const { id, init } of statement.declarations) {
+      const origin = originOf(init!);
+      if (origin !== undefined && id.type === 'Identifier') names.set(id.name, origin);
+      else if (origin === ANY_NAME)
+        for (const one of boundNames(id)) names.set(one.name, String(keyInPattern(id, one)));
+    }
+  }
+  return names;
 }
 
 /** Returns the names that a statement both defines and exports. */

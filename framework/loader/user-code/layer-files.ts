@@ -88,7 +88,7 @@ function onlyFile(folder: SourceFolder, layer: string, files: readonly string[])
 function duplicateText(folder: SourceFolder, layer: string, files: readonly string[]): string {
   return (
     `${files.map(folder.pathOf).join(' and ')} each export ${layer}. ` +
-    'Keep the export in only one of them, or name a file instead of the folder.'
+    'Keep the export in only one of them.'
   );
 }
 

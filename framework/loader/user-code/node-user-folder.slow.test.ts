@@ -37,6 +37,12 @@ test.each<Record<string, string>>([
     '.hidden.ts': `export const makeLock = () => 'mine';`,
     'b.ts': `export * from './.hidden.ts';`,
   },
+  ...[
+    `import * as a from './a.ts'; export const makeLock = a.makeLock;`,
+    `import * as a from './a.ts'; export const { makeLock } = a;`,
+    `import { makeLock as own } from './a.ts'; export const makeLock = own;`,
+    `import { makeLock as own } from './a.ts'; export { own as makeLock };`,
+  ].map((text) => ({ 'a.ts': `export const makeLock = () => 'mine';`, 'b.ts': text })),
 ])('finds the export of %j', async (files) => {
   expect(call(await load(files), 'makeLock')).toBe('mine');
 });
@@ -45,6 +51,13 @@ test.each<[Record<string, string>, RegExp]>([
   [{ 'a.ts': 'export function makeLock( {' }, /a\.ts/],
   [{ 'a.ts': `export const makeLock = 1; throw Error('unfinished');` }, /unfinished/],
   [{ 'a.ts': 'export const makeLock = 1; process.exit(3);' }, /process\.exit\(3\)/],
+  [
+    {
+      'a.ts': 'export const makeLock = 1, other = 2;',
+      'b.ts': `import * as a from './a.ts'; export const makeLock = a.other;`,
+    },
+    /each export makeLock/,
+  ],
   [{ 'a.cjs': 'exports.makeLock = (' }, /a\.cjs/],
   [{ 'a.cjs': 'exports.makeLock = 1;', 'b.cjs': 'exports.makeLock = 2;' }, /each export makeLock/],
   [
