@@ -73,6 +73,9 @@ describePages('the page of the labs', (pages) => {
     const timeline = (await page.locator('.report .from-end').boundingBox())!;
     expect(timeline.y + 100).toBeLessThan(page.viewportSize()!.height);
     await page.getByRole('button', { name: /last\.c0 \d -> 1/ }).click();
+    await expect
+      .poll(() => page.locator('.cm-line.cited').allInnerTexts())
+      .toEqual([expect.stringContaining('state.last[client] = number')]);
     await page.getByRole('button', { name: /^state\.last\["c0"\] = [23]$/ }).click();
     await page.getByRole('button', { name: /^Why state\.last.*deposits\.ts:12/ }).waitFor();
     expect(await problemsIn(page)).toEqual([]);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { BrowserContext, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { packageFile } from '../../framework/common/node-package-file.ts';
+import { serveSite } from '../site/testing/node-serve.ts';
 import { describePages, TIMEOUT_MS } from '../viewer/testing/node-pages.ts';
 import { clickButton, downloadFile, waitForText } from '../viewer/testing/node-playground.ts';
 import {
@@ -83,9 +84,22 @@ describePages('the work in the page of the labs', (pages) => {
     await waitForText(receiver, '.cm-content', '// mine');
   });
 
-  test('an import keeps the files that its zip lacks', async () => {
-    const page = await visit('3A');
-    const zip = await downloadFile(page, 'Export', served.folder);
+  test('an import keeps the files for which its zip has only starter code, or none', async () => {
+    const index = join(served.folder, 'course/index.html');
+    const current = readFileSync(index, 'utf8');
+    onTestFinished(() => writeFileSync(index, current));
+    // The export comes from a release with other starter code for lab 3.
+    writeFileSync(index, current.replace('/** Lab 3', '/** The third lab'));
+    const other = await visit('2');
+    writeFileSync(index, current);
+    await replaceCode(other, '// their lab 2');
+    const zip = await downloadFile(other, 'Export', served.folder);
+
+    const page = await visit('1');
+    const lab1 = (await page.locator('.cm-content').getAttribute('aria-label'))!;
+    await replaceCode(page, '// my lab 1');
+    await openPart(page, '3A', 'raft.ts');
+    await replaceCode(page, '// my lab 3');
     await clickButton(page, 'Add a file');
     await page.getByLabel('Name of the file').fill('timing');
     await page.keyboard.press('Enter');
@@ -93,9 +107,36 @@ describePages('the work in the page of the labs', (pages) => {
     await replaceCode(page, '// timing');
     await page.setInputFiles('input[type=file]', zip);
 
-    await waitForText(page, '.banners', 'Imported ');
-    expect(await storedFile(page, 'timing.ts')).toBe('// timing');
-    expect(await page.locator('.banners').innerText()).toMatch(/has no timing\.ts/);
+    await waitForText(page, '.banners', 'Imported kv.ts.');
+    const stored = [lab1, 'kv.ts', 'raft.ts', 'timing.ts'].map((name) => storedFile(page, name));
+    expect(await Promise.all(stored)).toEqual([
+      '// my lab 1',
+      '// their lab 2',
+      '// my lab 3',
+      '// timing',
+    ]);
+    expect(await page.locator('.banners').innerText()).toMatch(
+      /raft\.ts, because.*starter.*timing\.ts/,
+    );
+  });
+
+  test('a forwarded export is tested, and its score outlasts a reload', async () => {
+    const page = await visit('2');
+    const forwarding = ['makeKvServer', 'makeKvClerk', 'makeLock'].map(
+      (name) => `export const ${name} = own.${name};`,
+    );
+    await replaceCode(page, ["import * as own from './server.ts';", ...forwarding].join('\n'));
+    await clickButton(page, 'Add a file');
+    await page.getByLabel('Name of the file').fill('server');
+    await page.keyboard.press('Enter');
+    await page.getByRole('textbox', { name: 'server.ts' }).waitFor();
+    await replaceCode(page, example('kv'));
+    await page.keyboard.press('Control+s');
+    await waitForText(page, '.score', '100 of 100');
+    const card = await page.locator('.score').innerText();
+    await page.reload();
+
+    expect(await page.locator('.score').innerText()).toBe(card);
   });
 
   test.each(['shown', 'hidden'])("undo keeps another tab's lines in a %s file", async (kind) => {
@@ -178,14 +219,22 @@ describePages('the work in the page of the labs', (pages) => {
     expect(await page.locator('.report .note').first().innerText()).toContain('of Faultlab');
   });
 
-  test('the address without its final slash opens offline', async () => {
-    const page = await visit('3A');
+  test('the work opens after its server has stopped, also without the final slash', async () => {
+    const server = await serveSite(served.folder);
+    onTestFinished(() => server.close());
+    const profile = await blank.context().browser()!.newContext();
+    onTestFinished(() => profile.close());
+    const page = await profile.newPage();
+    await page.goto(`${server.url}course/#2`);
+    await replaceCode(page, '// mine');
     const isReady = `navigator.serviceWorker.getRegistrations().then((all) =>
       all.filter(({ active }) => active?.state === 'activated').length)`;
     await expect.poll(() => page.evaluate(isReady)).toBe(2);
-    await page.context().setOffline(true);
-    await page.goto(`${served.url}course#2`);
+    server.close();
 
-    expect(await page.locator('.cm-content').getAttribute('aria-label')).toBe('kv.ts');
+    await page.reload();
+    expect(await page.locator('.cm-content').innerText()).toBe('// mine');
+    await page.goto(`${server.url}course#3A`);
+    expect(await page.locator('.cm-content').getAttribute('aria-label')).toBe('raft.ts');
   });
 });

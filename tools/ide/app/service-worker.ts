@@ -41,9 +41,10 @@ addEventListener('activate', (event) => {
 async function respond(request: Request): Promise<Response> {
   const isPage = /\/(index\.html)?$/.test(new URL(request.url).pathname);
   // The names of all other files contain their hash, so a copy is never outdated.
-  if (!isPage) return (await caches.match(request)) ?? (await fetch(request));
+  // A server may send `Vary: Origin`, and only the page's requests for modules have that header.
+  if (!isPage) return (await caches.match(request, { ignoreVary: true })) ?? (await fetch(request));
   const copy = (): Promise<Response | undefined> =>
-    caches.match('index.html', { cacheName: PREFIX + BUILD });
+    caches.match('index.html', { cacheName: PREFIX + BUILD, ignoreVary: true });
   return await fetch(request).catch(async () => (await copy()) ?? Response.error());
 }
 

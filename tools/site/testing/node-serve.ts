@@ -25,6 +25,8 @@ export async function serveSite(site: string): Promise<ServedSite> {
       site,
       new URL(url, 'http://localhost').pathname.replace(/\/$/, '/index.html'),
     );
+    // `vite preview` and many hosts send this header, which affects the course's offline copy.
+    response.setHeader('vary', 'Origin');
     readFile(file).then(
       (content) => response.setHeader('content-type', TYPES[path.extname(file)] ?? '').end(content),
       () => response.writeHead(404).end(),

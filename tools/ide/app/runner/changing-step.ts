@@ -13,8 +13,9 @@ const VIEW_FIELDS: ReadonlyMap<unknown, string> = new Map([
 ]);
 
 /**
- * Returns the statement behind the first change in a node's row for which one is recorded.
- * Undefined if there is none, because any other statement of the event would mislead.
+ * Returns the statement behind the first change in a node's row for which one is recorded. A number
+ * that has gone down comes first, because most state only grows. Undefined if no statement is
+ * recorded, because any other statement of the event would mislead.
  */
 export function changingStep(
   graph: DependencyGraph,
@@ -30,15 +31,21 @@ export function changingStep(
   // A row's values include the paths of its parts, in the order in which the row shows them.
   return row?.values
     ?.flatMap((value) => parts.filter(({ path }) => pathText(path) === value))
+    .toSorted((a, b) => Number(isLowered(b)) - Number(isLowered(a)))
     .map((part) => stepOfPart(graph, steps, part))
     .find(Boolean);
+}
+
+function isLowered({ old, value }: Part): boolean {
+  return typeof old === 'number' && typeof value === 'number' && value < old;
 }
 
 function stepOfPart(
   graph: DependencyGraph,
   steps: readonly GraphStep[],
-  { path, old, value, item, isOnDisk }: Part,
+  part: Part,
 ): GraphStep | undefined {
+  const { path, item, isOnDisk } = part;
   if (isOnDisk) {
     const [, field] = path;
     const saves = steps.filter(({ id }) => graph.recording.saves?.includes(id));
@@ -53,8 +60,7 @@ function stepOfPart(
     return changeOf(graph, steps, field) ?? steps.findLast(writesItem);
   }
   // A statement that stores an element, such as `log.push`, cannot have lowered a number.
-  const isLower = typeof old === 'number' && typeof value === 'number' && value < old;
-  const candidates = isLower
+  const candidates = isLowered(part)
     ? steps.filter(({ writes }) => writes.every(({ keys = [] }) => keys.length === 0))
     : steps;
   const source = VIEW_FIELDS.get(field);

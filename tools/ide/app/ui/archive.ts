@@ -9,6 +9,7 @@ import {
   ZipWriter,
 } from '@zip.js/zip.js/lib/zip-core-native.js';
 import { SOURCE_PATH } from '../../../../framework/definitions/files/source-path.ts';
+import { fnv1a } from '../../../../sim/random/fnv-1a.ts';
 import type { Files } from '../../page-data.ts';
 import { isSource } from '../paths.ts';
 
@@ -23,18 +24,29 @@ const MAX_FILES = 50;
 
 configure({ useWebWorkers: false });
 
-export async function zipProject(files: Files): Promise<File> {
+/** The comment of an untouched file in a zip. A later release may have other starter code. */
+function starterMark(text: string): string {
+  return `starter code ${fnv1a(text)}`;
+}
+
+export async function zipProject(files: Files, skeletons: Files): Promise<File> {
   const zip = new ZipWriter(new BlobWriter());
   for (const [path, text] of Object.entries(files))
-    await zip.add(`${PROJECT_NAME}/${path}`, new TextReader(text));
+    await zip.add(`${PROJECT_NAME}/${path}`, new TextReader(text), {
+      comment: text === skeletons[path] ? starterMark(text) : '',
+    });
   return new File([await zip.close()], `${PROJECT_NAME}.zip`, { type: 'application/zip' });
 }
 
 /**
- * Returns the source files in a zip, without the folders that enclose them all.
+ * Returns the source files in a zip, without the folders that enclose them all. `untouched` has
+ * the paths of those that are starter code, and `written` has the others.
  * @throws Error with a sentence for the user
  */
-export async function unzipSources(zip: Blob): Promise<Files> {
+export async function unzipSources(
+  zip: Blob,
+  skeletons: Files,
+): Promise<{ written: Files; untouched: string[] }> {
   if (zip.size > MAX_ZIP_BYTES) throw new Error('It is larger than 50 MB. Leave out node_modules.');
   const damaged = (): never => {
     throw new Error('It is not a zip file, or it is damaged or encrypted.');
@@ -53,15 +65,18 @@ export async function unzipSources(zip: Blob): Promise<Files> {
   let root = entries[0]?.filename.replace(/[^/]*$/, '') ?? '';
   while (!entries.every(({ filename }) => filename.startsWith(root)))
     root = root.replace(/[^/]*\/$/, '');
-  const files = new Map<string, string>();
+  const written = new Map<string, string>();
+  const untouched: string[] = [];
   for (const entry of entries) {
     const path = entry.filename.slice(root.length);
     if (!SOURCE_PATH.test(path))
       throw new Error(`The name "${path}" may contain only letters, digits, dots and hyphens.`);
-    files.set(path, decoded(path, await entry.getData(new Uint8ArrayWriter()).catch(damaged)));
+    const text = decoded(path, await entry.getData(new Uint8ArrayWriter()).catch(damaged));
+    if (text === skeletons[path] || entry.comment === starterMark(text)) untouched.push(path);
+    else written.set(path, text);
   }
-  if (files.size === 0) throw new Error('It contains no TypeScript or JavaScript file.');
-  return Object.fromEntries(files);
+  if (entries.length === 0) throw new Error('It contains no TypeScript or JavaScript file.');
+  return { written: Object.fromEntries(written), untouched };
 }
 
 function decoded(path: string, bytes: Uint8Array): string {

@@ -53,6 +53,8 @@ const UNIT_REPORT = z.object({
   parts: z.record(z.string(), z.object({ state: z.string() })),
   tests: z.optional(z.record(z.string(), z.unknown())),
   passed: z.optional(z.record(z.string(), z.string())),
+  score: z.optional(z.object({ parts: z.array(z.object({})), caps: z.array(z.object({})) })),
+  notes: z.optional(z.array(z.string())),
 });
 
 /** A stored {@link Progress}. Earlier versions of the page wrote fewer fields. */

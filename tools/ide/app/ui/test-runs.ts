@@ -250,8 +250,13 @@ export class TestRuns {
     const before = shownRunOf(state);
     store.set({ results: { ...state.results, ...Object.fromEntries(results) }, status });
     const saved = results.map(([unit, { inputs, release, report }]) => {
-      const { parts, tests = {}, passed = {} } = report;
-      return [unit, { inputs: inputs!, release: release!, parts, tests, passed }] as const;
+      const { parts, tests = {}, passed = {}, score, notes = [] } = report;
+      // The notes say whose code has earned the score.
+      const scored = score && { score, notes };
+      return [
+        unit,
+        { inputs: inputs!, release: release!, parts, tests, passed, ...scored },
+      ] as const;
     });
     work.saveProgress({ labs: Object.fromEntries(saved) });
     this.followPart(units[state.unit.id]?.currentPart);

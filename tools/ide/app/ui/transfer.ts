@@ -3,7 +3,7 @@ import type { SentFailure } from '../../../../framework/definitions/files/sent-f
 import { download } from '../../../viewer/parts/download.ts';
 import { EXERCISE, EXERCISE_SCENARIO, type Files } from '../../page-data.ts';
 import type { Ide } from './ide.ts';
-import { describedRun, inputsOf, isFullLab, ownFilesOf, type ShownRun } from './state.ts';
+import { describedRun, inputsOf, type ShownRun } from './state.ts';
 
 const MAX_FAILURE_BYTES = 20e6;
 
@@ -28,7 +28,7 @@ export async function exportProject(ide: Ide): Promise<void> {
   try {
     const { zipProject } = await import('./archive.ts');
     const project = (await (await fetch(ide.assets.project)).json()) as Files;
-    const zip = await zipProject({ ...project, ...Object.fromEntries(own) });
+    const zip = await zipProject({ ...project, ...Object.fromEntries(own) }, data.skeletons);
     download(zip);
     ide.notify(
       `Your labs were exported as ${zip.name}. Its README says how to install and grade them.`,
@@ -38,20 +38,35 @@ export async function exportProject(ide: Ide): Promise<void> {
   }
 }
 
-/** Replaces the files that a zip has, and keeps all others. */
+/** Replaces the files for which a zip has written code, and keeps all others. */
 export async function importProject(ide: Ide, zip: File): Promise<void> {
   if (rejectIfReceived(ide, 'imported')) return;
   try {
-    const files = await (await import('./archive.ts')).unzipSources(zip);
-    if (!ide.replaceFiles(files, 'import')) return;
-    const own = ide.data.units
-      .filter(isFullLab)
-      .flatMap((unit) => ownFilesOf(ide.data, unit, ide.state.files));
-    const others = [...new Set(own)].filter((path) => !(path in files));
-    const unchanged =
-      others.length === 0 ? '' : ` The zip has no ${others.join(', ')}, so those are unchanged.`;
-    const names = Object.keys(files).join(', ');
-    ide.notify(`Imported ${names}.${unchanged} Your previous files are in the history.`);
+    const { data } = ide;
+    const { unzipSources } = await import('./archive.ts');
+    const { written, untouched } = await unzipSources(zip, data.skeletons);
+    const names = Object.keys(written).join(', ');
+    if (names === '')
+      return ide.notify(`Nothing was imported, because ${zip.name} has only starter code.`);
+    if (!ide.replaceFiles(written, 'import')) return;
+    const { files } = ide.state;
+    const kept = Object.keys(files).filter(
+      (path) => !(path in written) && files[path] !== data.skeletons[path],
+    );
+    const keptText = (paths: string[], why: string): string =>
+      paths.length === 0 ? '' : ` Kept your ${paths.join(', ')}, because the zip has ${why}.`;
+    ide.notify(
+      `Imported ${names}.` +
+        keptText(
+          kept.filter((path) => untouched.includes(path)),
+          'only starter code there',
+        ) +
+        keptText(
+          kept.filter((path) => !untouched.includes(path)),
+          'no such file',
+        ) +
+        ' Your previous files are in the history.',
+    );
   } catch (error) {
     ide.notify(`${zip.name} was not imported. ${(error as Error).message}`);
   }
