@@ -18,6 +18,7 @@ import {
 } from '../../../definitions/measure/work-record.ts';
 import type { RunResult } from '../../../definitions/judge/result.ts';
 import { titleOfPlan } from '../../experiment/identity.ts';
+import { nameOfFault } from '../../experiment/named-faults.ts';
 import { faultSettings, optionName } from '../../experiment/fault-options.ts';
 import type { FaultAction } from '../../../../sim/index.ts';
 import { sum } from '../../../common/sum.ts';
@@ -159,7 +160,7 @@ function namedActions({
     const isNamed = options.some(
       (name) => id.startsWith(`${name} `) && !id.startsWith(`${name} random`),
     );
-    return isNamed ? { ...fault, name: id } : [];
+    return isNamed ? { ...fault, name: nameOfFault(fault) } : [];
   });
 }
 
