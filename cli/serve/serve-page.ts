@@ -11,6 +11,10 @@ const LOOPBACK = '127.0.0.1';
 /** Matches this machine's Host header. Any port is accepted, because the port may be forwarded. */
 const LOCAL_HOST = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/;
 
+const NOT_FOUND =
+  'There is no page here. Open the whole URL that Faultlab has printed in the terminal, ' +
+  'including its last slash.\n';
+
 /** The maximum size of a request, in bytes. A request may hold a whole plan. */
 const MAX_BODY_BYTES = 64 * 2 ** 20;
 
@@ -44,7 +48,7 @@ export async function servePage(
       response.writeHead(403).end(`Open this page at localhost or ${LOOPBACK}.\n`);
     else if (endpoint !== undefined) void callEndpoint(endpoint, request, response);
     else if (method === 'GET' && url.split('?')[0] === root) send(response, 'text/html', page());
-    else response.writeHead(404).end();
+    else response.writeHead(404, { 'content-type': 'text/plain' }).end(NOT_FOUND);
   });
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);

@@ -61,6 +61,14 @@ describePages('the timeline of a run that can be changed', (pages) => {
     await says(page, '[role=tabpanel]', (await runOf(spec.scenario, spec.seed)).result.digest);
   });
 
+  test('an empty number of servers gets a plain message', async () => {
+    const page = await opened('Try');
+    await page.goto(`${page.url().split('#')[0]}#scenario=raft/quiet`);
+    await page.getByLabel('Number of servers').fill('');
+    await page.keyboard.press('Enter');
+    await says(page, '.notices', 'Enter the number of servers as a positive integer');
+  });
+
   test('runs the next seed, and undoes that', async () => {
     const page = await opened('Try');
     await page.getByRole('button', { name: 'Next seed' }).click();

@@ -7,9 +7,24 @@ import { expect, test } from 'vitest';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import { folderWith, serve } from './testing/node-own-code.ts';
 import { describePages, TIMEOUT_MS } from './testing/node-pages.ts';
-import { clickButton, waitForText } from './testing/node-playground.ts';
+import { clickButton, downloadFile, waitForText } from './testing/node-playground.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
+
+const DOOR = `import { defineScenario } from 'faultlab/scenarios';
+function mayEnter(age) {
+  return age > 1;
+}
+export default defineScenario({ name: 'door', description: 'only adults enter', setup(t) {
+  t.addNode('door', (env) => env.serve({ enter({ age }) {
+    const isAllowed = mayEnter(age);
+    return { isAllowed };
+  } }));
+  t.addClient('child', async (env) => {
+    const reply = await env.call('door', 'enter', { age: 7 });
+    if (reply.isAllowed) throw new Error('a child has entered');
+  });
+} });`;
 
 /** Moves the cursor to `atMs`, and makes a move in the menu of a node. */
 async function move(page: Page, atMs: number, node: string, action: string): Promise<void> {
@@ -68,6 +83,69 @@ describePages("a user's code", (pages) => {
     expect(readdirSync(folder)).toEqual(['raft-async.ts']);
   });
 
+  test('no verdict is shown for a save that has not run', async () => {
+    const folder = folderWith('examples/raft-async.ts');
+    const file = join(folder, 'raft-async.ts');
+    const correct = readFileSync(file, 'utf8');
+    const page = await pages.open(await serve(['play', '--impl', 'raft-async.ts'], folder));
+    await waitForText(page, '.run-outcome', 'This run passes');
+    writeFileSync(file, `${correct}// saved`);
+    await waitForText(page, '.code-status', 'The run still passes');
+
+    writeFileSync(file, correct.replace('const term = ++this.currentTerm;', '$& for (;;);'));
+    await page.locator('.busy').waitFor();
+    expect(await page.locator('.shell').innerText()).not.toContain('passes');
+    await waitForText(page, '.code-status pre', 'suggests an infinite loop');
+    await clickButton(page, 'Dismiss');
+    await waitForText(page, '.code-status', 'Your last save has not run');
+    expect(await page.locator('.shell').innerText()).not.toContain('passes');
+
+    writeFileSync(file, correct);
+    await waitForText(page, '.run-outcome', 'This run passes');
+  });
+
+  test('a dragged fault is named by its new time, also in the downloaded plan', async () => {
+    const cwd = folderWith('LICENSE');
+    const view = ['view', 'kvraft', '--crash', 'leader@2s', '--time', '3s', '--serve'];
+    const page = await pages.open(await serve(view, cwd));
+    const { x, y, width } = (await page.locator('canvas.diagram').boundingBox())!;
+    await page.mouse.move(x + width * 0.8, y + 58);
+    await page.mouse.down();
+    await page.mouse.move(x + width * 0.6, y + 58);
+    await page.mouse.up();
+    await page.getByRole('tab', { name: 'Run' }).click();
+    const moved = /crash leader@1[34]\d\dms: no answer/;
+    await waitForText(page, '[role=tabpanel]', moved);
+
+    const plan = await downloadFile(page, 'Download the plan', cwd);
+    const args = [packageFile('dist/cli/main.js'), 'run', plan];
+    const { stdout } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
+    expect(stdout).toMatch(moved);
+  });
+
+  test('a stored result leads into its call, and a link keeps the selected line', async () => {
+    const cwd = folderWith('LICENSE');
+    writeFileSync(join(cwd, 'door.ts'), DOOR);
+    const page = await pages.open(await serve(['view', 'door.ts', '--serve'], cwd));
+    const shown = (): Promise<string[]> =>
+      page.locator('.moments > .is-current, .source-line.is-selected').allInnerTexts();
+    await page.locator('.moment', { hasText: 'receives enter' }).first().click();
+    await page.waitForURL(/event=/);
+    const ofEvent = page.url();
+    await page
+      .locator('.source-line', { hasText: 'const isAllowed' })
+      .getByRole('button', { name: 'isAllowed = true' })
+      .click();
+    await waitForText(page, '.source-line.is-selected', 'return age');
+    const before = await shown();
+    await page.waitForURL((url) => url.href !== ofEvent && url.hash.includes('code='));
+
+    await pages.open(page.url());
+    await expect.poll(shown).toEqual(before);
+    await page.reload();
+    await expect.poll(shown).toEqual(before);
+  });
+
   test.skipIf(!hasGo)('a Go solution takes moves, and says if a story does not apply', async () => {
     const folder = folderWith('framework/go/testing/fixed-leader');
     const page = await pages.open(await serve(['play', '--impl', 'fixed-leader'], folder));
@@ -124,7 +202,11 @@ test('the process that runs the code accepts requests only from its own page', a
   expect(await status('edits', 'null')).toBe(403);
   expect(await status('/edits', url.origin)).toBe(404);
   expect(await status('request', url.origin, '{')).toBe(400);
-  expect((await fetch(url.origin)).status).toBe(404);
+  for (const wrong of [url.origin, url.href.slice(0, -1)]) {
+    const response = await fetch(wrong);
+    expect(response.status).toBe(404);
+    expect(await response.text()).toContain('Open the whole URL that Faultlab has printed');
+  }
   const headers = { host: 'other.test' };
   expect(await new Promise((done) => get(url, { headers }, (r) => done(r.statusCode)))).toBe(403);
 });

@@ -14,7 +14,7 @@ export interface Visit {
 export interface TracedValue extends NamedValue {
   /** True if the line has read the value, and false if it has computed it. */
   readonly isRead: boolean;
-  /** The step that produced a value which was read. Undefined if it was not recorded. */
+  /** The step that produced a value which was read, or which a call has returned. Undefined if it was not recorded. */
   readonly source: GraphStep | undefined;
 }
 
@@ -65,10 +65,17 @@ export class Why {
       reads.push(...step.writes.map((one) => ({ reader: step, read: { ...one, from: step.id } })));
     }
     return this.namedValuesOf(step).map((value) => {
-      const found = reads.find(({ read }) => read.name === value.name);
+      const named = reads.find(({ read }) => read.name === value.name);
+      // A line that stores the result of a call shows that value only under its new name.
+      const found =
+        named ??
+        reads.findLast(
+          ({ read }) =>
+            read.name.endsWith(')') && read.value === value.value && value.isCondition !== true,
+        );
       const source = found && this.graph.sourceOf(found.reader, found.read);
       const sender = source === step ? this.graph.triggerOf(step.event) : source;
-      return { ...value, isRead: found !== undefined, source: sender };
+      return { ...value, isRead: named !== undefined, source: sender };
     });
   }
 

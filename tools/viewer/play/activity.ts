@@ -36,6 +36,8 @@ export interface ChallengeActivity {
   readonly reached?: readonly boolean[] | undefined;
   /** True if the moves are the challenge's own solution, and not the user's. */
   readonly showsSolution?: boolean | undefined;
+  /** True if the moves come from a link, which anybody may have made. */
+  readonly isFromLink?: boolean | undefined;
 }
 
 export const FREE_PLAY: FreePlay = { kind: 'free' };

@@ -48,6 +48,10 @@ export interface Address {
   /** If present, playback continues from `t` instead of pausing there. */
   readonly play?: string | undefined;
   readonly view?: string | undefined;
+  /** The number of the event that is selected in the timeline. */
+  readonly event?: string | undefined;
+  /** The ID of the recorded step of that event whose line is selected. */
+  readonly code?: string | undefined;
   /**
    * An encoded {@link SharedRun}. It is last in the URL, so a truncated link loses only the run.
    */
@@ -56,7 +60,7 @@ export interface Address {
 
 const KEYS: readonly (keyof Address)[] = [
   ...(['system', 'scenario', 'bug', 'lesson', 'step', 'stop', 'challenge'] as const),
-  ...(['t', 'play', 'view', 'run'] as const),
+  ...(['t', 'play', 'view', 'event', 'code', 'run'] as const),
 ];
 
 /** Maps the names of URL parameters in version 0.2.0 to their current names. */

@@ -30,7 +30,6 @@ async function repeat(session: Session): Promise<void> {
   const result = (): RunResult => player.app.model.data.about.result;
   const [before, { spec, activity }] = [result(), session.state];
   session.forgetSystem();
-  session.store.set({ seeds: [] });
   if (!(await session.show(spec, activity))) return;
   const { sameUntilUs = 0 } = session.state;
   const [failureBefore, failureAfter] = [failureOf(before), failureOf(result())];

@@ -5,7 +5,13 @@ import type { EditEffect, Session } from './session.ts';
 
 /** Shows an error in the user's code, or else the effect of their last edit. */
 export function CodeStatus({ session }: { readonly session: Session }): VNode | null {
-  const { codeError, edit } = useStore(session.store, 'codeError', 'edit');
+  const { codeError, edit, isOutdated, isBusy } = useStore(
+    session.store,
+    'codeError',
+    'edit',
+    'isOutdated',
+    'isBusy',
+  );
   const dismiss = (
     <button
       type="button"
@@ -23,6 +29,15 @@ export function CodeStatus({ session }: { readonly session: Session }): VNode | 
           <pre tabIndex={0}>{codeError}</pre>
         </div>
         {dismiss}
+      </div>
+    );
+  }
+  if (isOutdated && !isBusy) {
+    return (
+      <div class="code-status is-error" role="status">
+        <div>
+          <b>Your last save has not run.</b> The page shows a run of your earlier code.
+        </div>
       </div>
     );
   }

@@ -18,7 +18,7 @@ interface GuideProps {
  * the system.
  */
 export function Guide({ session, summary }: GuideProps): VNode {
-  const { activity } = useStore(session.store, 'activity', 'spec', 'system');
+  const { activity } = useStore(session.store, 'activity', 'spec', 'system', 'isOutdated');
   return (
     <section class={`guide guide-${activity.kind}`} aria-label="Guide">
       {activity.kind === 'lesson' && <LessonCard session={session} activity={activity} />}
@@ -31,7 +31,7 @@ export function Guide({ session, summary }: GuideProps): VNode {
 }
 
 function Introduction({ session, summary }: GuideProps): VNode {
-  const { spec, system, notes } = session.state;
+  const { spec, system, notes, isOutdated } = session.state;
   const { local } = session.config;
   const bug = system?.bugs.find(({ id }) => id === spec.bug);
   const entry = session.config.systems.find(({ name }) => name === system?.name);
@@ -56,7 +56,7 @@ function Introduction({ session, summary }: GuideProps): VNode {
           <StoryCard session={session} story={story} />
         )}
         <MoveList session={session} />
-        {local !== undefined && story === undefined && <Outcome session={session} />}
+        {local !== undefined && story === undefined && !isOutdated && <Outcome session={session} />}
         {session.player.app.model.data.about.result.unchecked?.map((check) => (
           <p key={check} class="fine-print">
             Not checked: {check}.

@@ -30,16 +30,17 @@ export function LessonList({ session, onChoose }: ListProps): VNode {
     <div class="menu-list">
       {lessons.length > 0 && <h3 class="eyebrow">Lessons</h3>}
       {lessons.map((lesson) => {
-        const { steps = 0 } = progressOf(lesson.name);
-        const isDone = steps >= lesson.steps.length;
+        const { done } = progressOf(lesson.name);
+        const left = [...lesson.steps.keys()].filter((step) => !done.includes(step));
+        const [count, isDone] = [lesson.steps.length - left.length, left.length === 0];
         const started =
-          steps === 0 ? lesson.source : `${steps} of ${lesson.steps.length} steps done`;
-        const open = (): unknown => openStep(session, lesson, isDone ? 0 : steps);
+          count === 0 ? lesson.source : `${count} of ${lesson.steps.length} steps done`;
+        const open = (): unknown => openStep(session, lesson, left[0] ?? 0);
         return entry(lesson.title, isDone ? '✓ Completed' : started, isDone, open);
       })}
       {challenges.length > 0 && <h3 class="eyebrow">Challenges</h3>}
       {challenges.map((lesson) => {
-        const { isSolved = false } = progressOf(lesson.name);
+        const { isSolved } = progressOf(lesson.name);
         const open = (): unknown => openChallenge(session, lesson);
         return entry(lesson.challenge!.title, isSolved ? '✓ Solved' : '', isSolved, open);
       })}

@@ -130,8 +130,11 @@ export async function openStep(
   if (nodes !== undefined) player.app.store.set({ expanded: new Set(nodes) });
   if (windowMs !== undefined) player.app.setWindow({ fromUs, untilUs });
   player.seekTime(fromUs);
-  if (ask === undefined) playStep(session, undefined);
-  else if (askAtMs !== undefined) playSituation(player, Math.round(askAtMs * 1000));
+  if (ask === undefined) {
+    // Such a step shows its explanation at once, and the user may continue before it has played.
+    saveProgress(lesson.name, { done: [step] });
+    playStep(session, undefined);
+  } else if (askAtMs !== undefined) playSituation(player, Math.round(askAtMs * 1000));
   if (step + 1 < lesson.steps.length)
     session.prepare(specOf({ ...activity, step: step + 1, stop: undefined }));
   return true;
@@ -172,7 +175,7 @@ export function finishStep(session: Session, showsOutcome: boolean = true): void
   if (activity.kind !== 'lesson') return;
   const { player } = session;
   const { lesson, step } = activity;
-  saveProgress(lesson.name, { steps: step + 1 });
+  saveProgress(lesson.name, { done: [step] });
   session.store.set({ activity: { ...activity, phase: 'done' } });
   if (!showsOutcome || !isSameSpec(spec, specOf(activity))) return;
   const [fromUs, untilUs] = windowOf(session, activity);

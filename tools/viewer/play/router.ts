@@ -23,6 +23,9 @@ import { withMessagesAsMoves } from './spec-changes.ts';
  */
 const URL_DELAY_MS = 150;
 
+/** The parameters that choose a place within a run. */
+const CURSOR_KEYS = new Set(['t', 'view', 'event', 'code']);
+
 export class Router {
   private readonly session: Session;
   /** The number of {@link open} calls in progress. The URL is not updated while there are any. */
@@ -67,8 +70,8 @@ export class Router {
     try {
       const isOpen = await this.openPlace(address, problems);
       problems.push(...session.state.notices);
-      // A URL that has only a playback time (`t`) or a `view` refers to the page's default run.
-      const isDefault = Object.keys(address).every((key) => key === 't' || key === 'view');
+      // A URL that has only a moment, a selection or a view refers to the page's default run.
+      const isDefault = Object.keys(address).every((key) => CURSOR_KEYS.has(key));
       if (!isOpen && (isDefault || !session.hasRun)) await this.openDefault();
       for (const problem of problems) session.notify(problem);
       if (!session.hasRun) return;
@@ -98,7 +101,28 @@ export class Router {
     const t = isAsking ? undefined : String(Math.floor(player.cursorUs + 1e-3) / 1000);
     const isUsual = player.state.view === (this.session.config.recorded ? 'timeline' : 'cluster');
     const view = isUsual ? undefined : player.state.view;
-    return new URL(formatAddress({ ...place, t, view }), location.href).href;
+    const selection = player.state.view === 'timeline' && !isAsking && this.selection();
+    return new URL(formatAddress({ ...place, t, view, ...selection }), location.href).href;
+  }
+
+  /** A time cannot identify the selection, because several events may share it. */
+  private selection(): Pick<Address, 'event' | 'code'> {
+    const { selectedEvent, state } = this.session.player.app;
+    if (selectedEvent < 0) return {};
+    const step = state.trail.at(-1)?.step;
+    const code = step?.event.record.event === selectedEvent ? String(step.id) : undefined;
+    return { event: String(selectedEvent), code };
+  }
+
+  private restoreSelection({ event, code }: Address): void {
+    const { app } = this.session.player;
+    const shown = this.selection();
+    if (event === undefined || (event === shown.event && code === shown.code)) return;
+    const record = app.model.data.firstOf(Number(event));
+    if (String(app.model.data.event[record]) !== event)
+      this.session.notify(`This run has no event "${event}".`);
+    else if (code === undefined) app.visit(record);
+    else app.showCode({ event: Number(event), step: Number(code) });
   }
 
   private async write(): Promise<void> {
@@ -198,7 +222,8 @@ export class Router {
     const { session } = this;
     try {
       const shared = await decodeRun(encoded);
-      const activity = hasActivity ? session.activityWith(shared.wish) : FREE_PLAY;
+      const kept = hasActivity ? session.activityWith(shared.wish) : FREE_PLAY;
+      const activity = kept.kind === 'challenge' ? { ...kept, isFromLink: true } : kept;
       // Messages that a lesson itself changes are not the user's moves.
       const isPrepared = hasActivity && session.state.spec.edits?.messages !== undefined;
       const spec = isPrepared ? shared.wish : withMessagesAsMoves(shared.wish);
@@ -227,16 +252,19 @@ export class Router {
     return false;
   }
 
-  private restoreCursor({ t, view }: Address): void {
+  private restoreCursor(address: Address): void {
+    const { t, view } = address;
     const { session } = this;
     const { player } = session;
     if (view === 'cluster' || view === 'timeline') player.setView(view);
     else if (view !== undefined) session.notify(`This link has an unknown view "${view}".`);
+    this.restoreSelection(address);
     if (t === undefined) return;
     const us = Math.round(Number(t) * 1000);
     if (t === '' || !(us >= 0)) return session.notify(`This link has an invalid time "${t}".`);
     player.pause();
-    player.seekTime(us);
+    // Seeking would move on to the last event of that time.
+    if (player.state.view !== 'timeline' || player.cursorUs !== us) player.seekTime(us);
     const { activity } = session.state;
     if (activity.kind === 'lesson')
       finishStep(session, Math.abs(us - windowOf(session, activity)[1]) <= 1);

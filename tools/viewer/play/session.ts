@@ -58,6 +58,8 @@ export interface SessionState {
   readonly notes: readonly string[];
   /** The reason why the user's code could not compute the last requested run. */
   readonly codeError: string | undefined;
+  /** True if the user has saved their code since the run on screen was computed. */
+  readonly isOutdated: boolean;
   /** Set if the run on screen is the first one after an edit of the user's code. */
   readonly edit: EditEffect | undefined;
   /** The states that Undo returns to, oldest first. */
@@ -150,6 +152,7 @@ export class Session {
       sameUntilUs: undefined,
       notes: [],
       codeError: undefined,
+      isOutdated: false,
       edit: undefined,
       undoStack: [],
       seeds: [],
@@ -213,6 +216,7 @@ export class Session {
     this.loaded?.runner.close();
     this.loaded = undefined;
     this.recording = undefined;
+    this.store.set({ isOutdated: true, edit: undefined, codeError: undefined, seeds: [] });
   }
 
   /** Loads the system that defines a scenario. */
@@ -269,6 +273,7 @@ export class Session {
       notices,
       notes,
       codeError: undefined,
+      isOutdated: false,
       edit: undefined,
       sameUntilUs,
       seeds,
@@ -480,7 +485,7 @@ export class Session {
       ? await this.query({ kind: 'milestones', lesson: lesson.name, spec })
       : undefined;
     if (request !== this.requests) return;
-    if (outcome === 'solved' && activity.showsSolution !== true)
+    if (outcome === 'solved' && activity.showsSolution !== true && activity.isFromLink !== true)
       saveProgress(lesson.name, { isSolved: true });
     this.store.set({ activity: { ...activity, outcome, reached: milestones?.reached } });
   }

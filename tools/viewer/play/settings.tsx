@@ -25,6 +25,11 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
     (name) => name !== 'clients' || clients === undefined,
   );
   const optionOf = (name: string): string => (name === scenario?.sizeParam ? 'servers' : name);
+  const resize = (name: string, size: number): void => {
+    if (Number.isInteger(size) && size > 0)
+      void restart(withSize(unchanged, name, optionOf(name), size));
+    else session.notify(`Enter the number of ${name} as a positive integer, such as 3.`);
+  };
   return (
     <div class="settings">
       <label>
@@ -52,9 +57,7 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
             type="number"
             min="1"
             value={Number(params[name])}
-            onChange={({ currentTarget: { valueAsNumber } }) =>
-              void restart(withSize(unchanged, name, optionOf(name), valueAsNumber))
-            }
+            onChange={({ currentTarget }) => resize(name, currentTarget.valueAsNumber)}
           />
         </label>
       ))}

@@ -38,7 +38,7 @@ async function attempt(session: Session, story: StoryInfo): Promise<Attempt | un
 
 export function StoryList({ session }: { readonly session: Session }): VNode | null {
   // Each edit of the user's code replaces `system`, so the stories are tried again.
-  const { system } = session.state;
+  const { system, isOutdated } = session.state;
   const stories = system?.stories ?? [];
   const [isAttacking, setAttacking] = useState(false);
   const [attempts, setAttempts] = useState<readonly Attempt[]>([]);
@@ -69,7 +69,7 @@ export function StoryList({ session }: { readonly session: Session }): VNode | n
         </button>
       )}
       {stories.map((story, i) => {
-        const { kind, seed } = attempts[i] ?? {};
+        const { kind, seed } = (isOutdated ? undefined : attempts[i]) ?? {};
         const [text, tone] =
           kind === undefined ? [`${story.source}, part ${story.part}`, 'dim'] : WORDS[kind];
         return (
@@ -103,7 +103,7 @@ export function StoryCard(props: { readonly session: Session; readonly story: St
           </li>
         ))}
       </ol>
-      <p class="story-outcome">
+      <p class="story-outcome" hidden={session.state.isOutdated}>
         <b class={tone}>{text}</b>
         {kind === 'not set up' && ', which does not mean that your code is wrong.'}
       </p>

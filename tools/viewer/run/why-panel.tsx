@@ -125,9 +125,14 @@ interface LinkProps extends StepProps {
   readonly text: string;
 }
 
-function ValueLink({ app, step, value: { name, value, old, source }, text }: LinkProps): VNode {
+function ValueLink({
+  app,
+  step,
+  value: { name, value, old, source, isRead },
+  text,
+}: LinkProps): VNode {
   if (source === undefined) return <>{text}</>;
-  const question = `Why ${namedValuesText([{ name, value: old ?? value }], VALUE_ROOM)}?`;
+  const question = `Why ${namedValuesText([{ name, value: isRead ? (old ?? value) : value }], VALUE_ROOM)}?`;
   const ask = (event: MouseEvent): void => {
     event.stopPropagation();
     app.ask(step, { step: source, question });
