@@ -29,7 +29,7 @@ import { someTests } from '../../../framework/report/text/other-tests.ts';
 import { groupBy } from '../../../framework/common/group-by.ts';
 import { byPart, costOf } from '../../../tools/grade/test-order.ts';
 import { unwrittenPart } from '../../../tools/grade/outcome.ts';
-import { ungradedTests } from './ungraded-tests.ts';
+import { resizedTests, ungradedTests } from './ungraded-tests.ts';
 import { neededStubs, stubsByTest } from '../../../tools/grade/solution/unwritten-parts.ts';
 import { OWN_SEEDS, type SweptPart } from '../../../framework/definitions/files/other-tests.ts';
 import type { CodeInfo } from '../../../framework/loader/user-code/code-info.ts';
@@ -80,7 +80,9 @@ export async function planOtherTests(runs: Runs): Promise<PlannedSweep> {
   const taken = new Set([main, ...all.map(({ scenario }) => scenario)]);
   const rest = ungradedTests(pack, (scenario) => isCovered(scenario) && !taken.has(scenario));
   const usual = otherTestsWithout(main, own, packs);
-  if (impl === undefined) return { runs, otherTests: { ...usual, ...rest } };
+  const resized = isWhole ? resizedTests(pack, runs.scenario) : [];
+  if (impl === undefined)
+    return { runs, otherTests: { ...usual, ...rest, ungraded: [...resized, ...rest.ungraded] } };
   if (pack.lab === undefined) {
     const names = rest.ungraded.map(({ name }) => name);
     const reason = `--impl leaves out variants and other ungraded tests (${someTests(names)})`;

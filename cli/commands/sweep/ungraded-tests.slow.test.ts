@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { packs } from '../../../scenarios/catalogue.ts';
 import { labPacks } from '../../../scenarios/labs.ts';
-import { roundsOf, type SweepRound } from '../../running/other-tests.ts';
-import { ungradedTests } from './ungraded-tests.ts';
+import { fixtureOfTest, roundsOf, type SweepRound } from '../../running/other-tests.ts';
+import { resizedTests, ungradedTests } from './ungraded-tests.ts';
 
 test('an ungraded test gets its seeds in a hundred rounds, however they are sharded', () => {
   const raft = labPacks.find(({ lab }) => lab === 3)!;
@@ -20,6 +20,18 @@ test('an ungraded test gets its seeds in a hundred rounds, however they are shar
   expect([...turnsIn(1, 37), ...turnsIn(38, 100)]).toEqual(turnsIn(1, 100));
   const disk = turnsIn(1, 100).filter((turn) => turn.test === 'raft/chaos-disk-5');
   expect(new Set(disk.map(({ seed }) => seed)).size).toBe(15);
+});
+
+test('only labs 3 and 4 also run with one, two and four servers', () => {
+  const sizes = labPacks.flatMap((pack) => {
+    const ungraded = resizedTests(pack, `lab ${pack.lab}`);
+    return ungraded.map(({ name }) => {
+      const { scenario, options } = fixtureOfTest({ tests: [], ungraded }, name, {});
+      return `${scenario}: ${options.servers}`;
+    });
+  });
+
+  expect(sizes).toEqual(['lab 3: 1', 'lab 3: 2', 'lab 3: 4', 'lab 4: 1', 'lab 4: 2', 'lab 4: 4']);
 });
 
 test("a system's variants take turns, but not its figures or its expected violations", () => {

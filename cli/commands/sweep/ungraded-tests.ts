@@ -6,6 +6,19 @@ import type { SkippedTest } from '../../../framework/definitions/files/other-tes
 /** The seeds of an ungraded scenario for every hundred seeds of the sweep. */
 const USUAL_SEEDS = 3;
 
+/** The numbers of servers that the course's tests lack. A majority of them is a special case. */
+const OTHER_SIZES = [1, 2, 4];
+
+/** Returns the runs of a scenario of lab 3 or 4 at sizes that the course does not promise. */
+export function resizedTests({ lab }: Pack, scenario: string): UngradedTest[] {
+  if (lab !== 3 && lab !== 4) return [];
+  return OTHER_SIZES.map((servers) => ({
+    name: `${scenario} --servers ${servers}`,
+    seeds: USUAL_SEEDS,
+    resized: { scenario, servers },
+  }));
+}
+
 /**
  * Returns the tests that complete a sweep of a reference implementation. For a system, these
  * include its variants, but neither its figures nor the scenarios that break an assumption.

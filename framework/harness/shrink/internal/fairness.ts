@@ -90,10 +90,14 @@ export class Fairness {
 
   /** Returns true if a plan has all operations and steps. It may skip faults of the script. */
   private hasWholeWorkload(plan: Plan): boolean {
+    return plainJson(plan.clients) === plainJson(this.original.clients) && this.hasAllSteps(plan);
+  }
+
+  private hasAllSteps(plan: Plan): boolean {
     const faults = this.failed.injected?.faults ?? [];
-    const workloadOf = ({ clients, skipped = [] }: Plan): string =>
-      plainJson([clients, skipped.filter((name) => !faults.includes(name))]);
-    return workloadOf(plan) === workloadOf(this.original);
+    const skippedSteps = ({ skipped = [] }: Plan): string =>
+      plainJson(skipped.filter((name) => !faults.includes(name)));
+    return skippedSteps(plan) === skippedSteps(this.original);
   }
 
   private brokenBy(plan: Plan): string[] {
@@ -127,6 +131,8 @@ export class Fairness {
     }
     // The bug needs no fault. A client may wait for another client's operation, so all must stay.
     if (this.isOfTimeLimit) return false;
+    // The checks of a built-in scenario accept any operations, so an edited lab is to blame.
+    if (this.premises?.isBuiltIn === true && this.hasAllSteps(plan)) return true;
     // A script that fails without any workload relies on its workload.
     const clients = original.clients.map((client) => ({ ...client, intents: [] }));
     const idle = { ...skipping(original, failed.injected?.steps), clients };
