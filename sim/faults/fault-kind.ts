@@ -22,6 +22,11 @@ export interface FaultBase {
    * Faultlab's generators set this field. Default: false.
    */
   readonly isOptional?: boolean | undefined;
+  /**
+   * True if the fault may name nodes that are added during the run. It spares a `node` that does
+   * not exist yet when the fault starts. Default: false.
+   */
+  readonly allowsLateNodes?: boolean | undefined;
 }
 
 /** The interface through which a fault acts on the simulation. */

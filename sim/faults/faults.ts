@@ -288,7 +288,7 @@ export class Faults {
   }
 
   private checkTargets(action: FaultAction, reject: (field: string, why: string) => never): void {
-    if (action.kind === 'partition' && action.allowsLateNodes === true) return;
+    if (action.allowsLateNodes === true) return;
     const nodes = this.world.targets();
     const selections = this.world.selections();
     for (const { field, target } of targetsOf(action)) {
@@ -306,8 +306,17 @@ export class Faults {
     }
   }
 
+  private withExistingNodes(action: FaultAction): FaultAction {
+    if (action.allowsLateNodes !== true || !('node' in action)) return action;
+    const [named, existing] = [nodesOf(action.node), this.world.targets()];
+    const node = named.filter((id) => existing.includes(id));
+    return node.length === named.length ? action : { ...action, node };
+  }
+
   private start(planned: FaultAction): void {
-    const action = withTargets(planned, (target) => this.world.resolve(target));
+    const action = this.withExistingNodes(
+      withTargets(planned, (target) => this.world.resolve(target)),
+    );
     const kind = kindOf(action);
     const text = describeFault(action, this.world.network.profile.style);
     this.texts.set(action.id, text);

@@ -11,8 +11,6 @@ export interface Partition extends FaultBase {
   readonly groups: readonly (readonly string[])[];
   /** If set, the network alternates between partitioned and connected for these durations. */
   readonly flapMs?: FlapMs | undefined;
-  /** If true, the groups may name nodes that do not exist yet, such as a late client. */
-  readonly allowsLateNodes?: boolean | undefined;
 }
 
 /** Returns a function that returns true if the groups separate two nodes. */

@@ -10,6 +10,7 @@ import { isAsExpected } from '../../framework/definitions/judge/result.ts';
 import { makePlan, startOfSearch } from '../../framework/harness/run/make-plan.ts';
 import { Origin } from '../../framework/harness/search/origin.ts';
 import type { Runner } from '../../framework/harness/search/runner.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
 import { searchRuns, strategyNames } from '../../framework/harness/search/search.ts';
 import type { testProperty } from '../testing/node-property.ts';
 import { runInTest } from '../testing/node-run-plan.ts';
@@ -53,12 +54,13 @@ export async function attempt(url: string, seed: number, options: Options): Prom
   const budget = new SearchBudget(undefined, undefined);
   let runs = 0;
   const { value: last, cpuMs } = await time(async () => {
+    const draw = (from: string): Plan =>
+      startOfSearch(scenario, makePlan(scenario, from, { params: { fixed } }));
     let origin: Origin | undefined;
     for (let number = 1; ; number++) {
-      const drawn = makePlan(scenario, `${seed}-${number}`, { params: { fixed } });
-      const first = startOfSearch(scenario, drawn);
+      const first = draw(`${seed}-${number}`);
       origin ??= new Origin(first);
-      for await (const one of searchRuns(first, runner, { origin, number })) {
+      for await (const one of searchRuns(first, runner, { origin, number, draw })) {
         const { result } = one.run;
         runs++;
         if (!isAsExpected(result) || !budget.spend(result, false)) return one.run;

@@ -104,12 +104,16 @@ export interface UntriedFaults {
   readonly off: readonly AutoFaultKind[];
   /** True if no unsynced write is lost, because the user has chosen the disk profile `perfect`. */
   readonly isDiskPerfect: boolean;
+  /** True if there is no search by default, because the scenario's script injects faults. */
+  readonly isScripted?: boolean | undefined;
 }
 
-/** A node that exists when a run starts. Only such nodes can be named in a plan's faults. */
+/** A node that a plan's faults can name. */
 export interface PlannedNode {
   readonly id: string;
   readonly isClient: boolean;
+  /** True if the node is added after `setup`, so that its faults need `allowsLateNodes`. */
+  readonly isLate?: boolean | undefined;
 }
 
 /**

@@ -33,6 +33,7 @@ const base = {
   atMs: ms,
   untilMs: ms.optional(),
   isOptional: z.boolean().optional(),
+  allowsLateNodes: z.boolean().optional(),
 };
 
 /** The fields that are specific to each kind of fault. */
@@ -46,7 +47,6 @@ const fields = {
   partition: {
     groups: z.array(z.array(nodeId)).min(2),
     flapMs,
-    allowsLateNodes: z.boolean().optional(),
   },
   cut: { ...messages, flapMs },
   clog: messages,

@@ -1,10 +1,10 @@
 /** Collects everything that limits the faults of the plans that are derived from a run. */
 import { checkBudget } from '../../../sim/index.ts';
-import type { AutoFaults } from '../../definitions/define/auto-faults.ts';
+import type { AutoFaults, PlannedNode } from '../../definitions/define/auto-faults.ts';
 import { ours, type Implementation } from '../../definitions/define/implementation.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
 import { isPremise, type Premises } from '../../definitions/define/premises.ts';
-import type { Scenario } from '../../definitions/define/scenario.ts';
+import { isUsersScenario, type Scenario } from '../../definitions/define/scenario.ts';
 import type { FaultLimits } from '../../definitions/define/tolerance.ts';
 import { plannedPremises } from './planned-premises.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
@@ -50,7 +50,7 @@ export function faultLimitsOf(
   if (hasOutrunNetwork) undone.push('minimum latency');
   return {
     autoFaults: { ...scenario.autoFaults, ...options.autoFaults },
-    nodes: tester.plannedNodes,
+    nodes: [...tester.plannedNodes, ...lateNodesOf(scenario, tester)],
     budget: scenario.budget?.(params),
     crashes: scenario.crashLimits?.(params),
     ownCrashes: tester.faults.ownCrashes,
@@ -59,6 +59,15 @@ export function faultLimitsOf(
       return premises();
     },
   };
+}
+
+/** Returns the nodes that a user's scenario has added after `setup`. */
+function lateNodesOf(scenario: Scenario, tester: ScenarioTester): PlannedNode[] {
+  if (!isUsersScenario(scenario)) return [];
+  const planned = new Set(tester.plannedNodes.map(({ id }) => id));
+  const clients = new Set(tester.programs.map(({ id }) => id));
+  const late = tester.world.targets().filter((id) => !planned.has(id));
+  return late.map((id) => ({ id, isClient: clients.has(id), isLate: true }));
 }
 
 /** Returns the plan with each fault's selector replaced by the nodes that it actually targeted. */

@@ -1,4 +1,5 @@
 import type { FaultAction, MessageOverride } from '../../../../sim/index.ts';
+import { nodesOf, targetsOf } from '../../../../sim/faults/target.ts';
 import type { Plan } from '../../../definitions/define/plan.ts';
 import { AIMED, type PlanLimiter } from '../../../definitions/define/tolerance.ts';
 import { withDeadline } from './durations.ts';
@@ -18,10 +19,17 @@ export function withFault(
 ): Plan | undefined {
   const longer =
     'kind' in added
-      ? { ...plan, faults: [...plan.faults, withDeadline(added, tolerance)] }
+      ? { ...plan, faults: [...plan.faults, asPlanned(added, tolerance)] }
       : { ...plan, overrides: [...plan.overrides, added] };
   // A scenario that waits after healing cannot know for how long its messages were delayed.
   return tolerance.allows(longer) ? { ...longer, flushOnHeal: true } : undefined;
+}
+
+/** Completes a fault of the search with the fields that its limits and its nodes need. */
+export function asPlanned(fault: FaultAction, tolerance: PlanLimiter): FaultAction {
+  const named = targetsOf(fault).flatMap(({ target }) => nodesOf(target));
+  const isLate = tolerance.limits.nodes.some((one) => one.isLate && named.includes(one.id));
+  return { ...withDeadline(fault, tolerance), ...(isLate && { allowsLateNodes: true }) };
 }
 
 /** Returns an unused ID for a fault to add. The IDs of a shrunk plan have gaps. */

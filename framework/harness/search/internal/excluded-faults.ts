@@ -1,6 +1,7 @@
 import type { AutoFaultKind } from '../../../definitions/define/auto-faults.ts';
 import { TESTER } from '../../run/scenario-tester.ts';
 import type { ObservedPlan } from './add-faults.ts';
+import { hasMoreCopies } from './late-copies.ts';
 import { exposedTargets } from '../exposure.ts';
 
 /** The kinds of fault that belong to no single step, so that only other strategies try them. */
@@ -23,6 +24,7 @@ export function excludedFaults(observed: ObservedPlan): string[] {
     seen.hasMessagesAfterHeal && 'the messages after healing',
     groups.some(({ stored }) => !planned.has(stored[0]!.node)) && 'nodes that start after setup',
     groups.some(({ stored, count }) => stored.length < count) && 'most steps late in this long run',
+    isOn('duplicate') && hasMoreCopies(observed) && 'copies of a request that are very late',
     crashing.length > 0 &&
       tolerance.clients.some((id) => !crashing.includes(id)) &&
       'client crashes',

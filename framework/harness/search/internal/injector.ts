@@ -9,8 +9,8 @@ import type {
 import { type Plan, lasting } from '../../../definitions/define/plan.ts';
 import type { InjectedFault } from '../../../definitions/define/tester.ts';
 import type { PlanLimiter } from '../../../definitions/define/tolerance.ts';
-import { nextFaultId, type ObservedPlan } from './add-faults.ts';
-import { drawTimeoutMs, longestFaultMs, withDeadline } from './durations.ts';
+import { asPlanned, nextFaultId, type ObservedPlan } from './add-faults.ts';
+import { drawTimeoutMs, longestFaultMs } from './durations.ts';
 import { connectionsOf, type Ends } from '../exposure.ts';
 import type { Listener, Observer } from './observer.ts';
 import type { Stage } from './stage.ts';
@@ -63,7 +63,7 @@ export class Injector implements Stage {
     return random.chance(1, 3) ? 0 : random.below(1 + Math.floor(survey.endUs / 2000));
   }
 
-  /** Returns false for a node that was added during the run, because a plan cannot name it. */
+  /** Returns false for a node that the limits of the search do not know. */
   canName(node: string): boolean {
     return this.servers.includes(node) || this.clients.includes(node);
   }
@@ -89,7 +89,7 @@ export class Injector implements Stage {
     // With random ties, a replay could run this event before a fault that starts at the same time.
     const armedUs = plan.ties === 'random' ? Math.max(0, now - 1) : now;
     const times = isPoint ? { atMs: armedUs / 1000 } : lasting(now + 1 + afterUs, ms);
-    const action = withDeadline({ id, ...fault, ...times }, this.tolerance);
+    const action = asPlanned({ id, ...fault, ...times }, this.tolerance);
     if (!this.append(plan.faults, action, { faults: [action], overrides: [] })) return undefined;
     if (isPoint) world.begin({ ...action, atMs: world.now() });
     else world.inject([action]);

@@ -77,6 +77,8 @@ export class Observer implements TraceSink {
   readonly tcpPeers: Map<string, Set<string>> = new Map();
   /** The durations of the timers that nodes have set, in whole ms. */
   readonly timersMs: Set<number> = new Set();
+  /** The time at which each node that has restarted did so last. */
+  readonly restartsUs: Map<string, number> = new Map();
   /** The time of the last step. */
   endUs = 0;
   /** True if some event has written to the disk more than once. */
@@ -99,6 +101,7 @@ export class Observer implements TraceSink {
   /** The number of occurrences of each key in the microsecond `countedUs`. */
   private readonly counts = new Map<string, number>();
   private countedUs = -1;
+  private readonly incarnations = new Map<string, number>();
 
   /** Starts to follow a world that has no nodes yet. */
   attach(world: World, listener?: Listener): this {
@@ -129,7 +132,12 @@ export class Observer implements TraceSink {
       if (this.silence !== undefined) this.sites.add(this.silence);
       this.silence = undefined;
       this.eventNode = node ?? '';
-      if (record.incarnation !== undefined) this.entered();
+      if (record.incarnation === undefined) return;
+      if (record.incarnation > (this.incarnations.get(this.eventNode) ?? 1)) {
+        this.incarnations.set(this.eventNode, record.incarnation);
+        this.restartsUs.set(this.eventNode, record.timeUs);
+      }
+      this.entered();
     }
   }
 

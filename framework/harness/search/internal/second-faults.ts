@@ -1,7 +1,8 @@
 /**
  * Adds a second fault to the runs of the single faults. Most single faults have the same outcome as
  * several others, so only one run per outcome is continued. Runs with the same outcome can still
- * differ in their state, so this does not cover all pairs of faults.
+ * differ in their state, so this does not cover all pairs of faults. Faults in the recovery of a
+ * restarted node come first, because no single fault reaches that code.
  */
 import { isAsExpected } from '../../../definitions/judge/result.ts';
 import type { Runner, SearchRun } from '../runner.ts';
@@ -12,10 +13,14 @@ import {
   type Single,
   type SingleFaults,
 } from './single-faults.ts';
+import { recoveryKey, recoverySites } from './recovery-sites.ts';
 import type { AimPoint } from './sites.ts';
 
 /** An outcome counts each kind of step up to this number, so that heartbeats do not affect it. */
 const MAX_COUNT = 3;
+
+/** The maximum number of faults in recoveries that are tried before all other pairs. */
+const MAX_IN_RECOVERIES = 100;
 
 /** A run with one fault. */
 interface FirstFault {
@@ -25,9 +30,16 @@ interface FirstFault {
   later?: readonly Single[];
 }
 
+interface Pairs {
+  /** The second faults in the recoveries, in the order in which they are tried. */
+  readonly inRecoveries: readonly Single[];
+  /** One run per outcome. */
+  readonly firsts: readonly FirstFault[];
+}
+
 export class SecondFaults {
   private readonly singles: SingleFaults;
-  private firsts: readonly FirstFault[] | undefined;
+  private pairs: Pairs | undefined;
 
   constructor(singles: SingleFaults) {
     this.singles = singles;
@@ -39,18 +51,21 @@ export class SecondFaults {
    */
   async runs(index: number, labels: Labels, runner: Runner): Promise<SearchRun[]> {
     if (!this.singles.isSmall) return [];
-    const firsts = (this.firsts ??= await this.listFirsts(labels, runner));
-    const first = firsts[index % firsts.length];
+    const { inRecoveries, firsts } = (this.pairs ??= await this.listPairs(labels, runner));
+    const other = index - inRecoveries.length;
+    if (other < 0) return await tryFault(inRecoveries[index]!, labels, runner);
+    const first = firsts[other % firsts.length];
     if (first === undefined) return [];
     first.later ??= listFaults(first.run, undefined, (site) => follows(site, first.site));
-    const second = first.later[Math.floor(index / firsts.length)];
+    const second = first.later[Math.floor(other / firsts.length)];
     return second === undefined ? [] : await tryFault(second, labels, runner);
   }
 
-  /** Returns one run per outcome. It repeats the single faults that other threads have tried. */
-  private async listFirsts(labels: Labels, runner: Runner): Promise<FirstFault[]> {
+  /** Repeats the single faults that other threads have tried, and chooses those to continue. */
+  private async listPairs(labels: Labels, runner: Runner): Promise<Pairs> {
     const { list, recorded } = this.singles;
     const byOutcome = new Map<string, FirstFault>();
+    const byRecovery = new Map<string, SearchRun>();
     for (const single of list) {
       const run = recorded.get(single) ?? (await tryFault(single, labels, runner, true)).at(-1)!;
       if (!isAsExpected(run.run.result)) continue;
@@ -59,9 +74,20 @@ export class SecondFaults {
       // The earliest fault leaves the most sites for a second one.
       if (site.atUs < (byOutcome.get(outcome)?.site.atUs ?? Infinity))
         byOutcome.set(outcome, { run, site });
+      const recovery = recoveryKey(run.seen, site.atUs);
+      if (recovery !== undefined && !byRecovery.has(recovery)) byRecovery.set(recovery, run);
     }
     recorded.clear();
-    return [...byOutcome.values()];
+    const lists = [...byRecovery.values()].map((run) => {
+      const sites = recoverySites(run.seen);
+      return listFaults(run, undefined, (site) => sites.has(site));
+    });
+    // The recoveries take turns.
+    const inRecoveries = Array.from({ length: MAX_IN_RECOVERIES }, (_, turn) =>
+      lists.flatMap((faults) => faults[turn] ?? []),
+    );
+    const firsts = [...byOutcome.values()];
+    return { inRecoveries: inRecoveries.flat().slice(0, MAX_IN_RECOVERIES), firsts };
   }
 }
 

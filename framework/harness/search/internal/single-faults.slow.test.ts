@@ -84,7 +84,8 @@ test('with random ties, a fault starts in time for its site', async () => {
 test.for<[AutoFaults, number, number]>([
   // The run has 3 requests, 3 replies and 6 writes. It ends when the last reply arrives.
   [{ loss: true }, 6, 0],
-  [{ delay: true, duplicate: true, maxMs: 20 }, 6 + 2 * 3, 0],
+  // A copy of the first request can also follow the writes of the second.
+  [{ delay: true, duplicate: true, maxMs: 20 }, 6 + 2 * 3 + 1, 0],
   [{ crash: true }, 2 * 3 + 2 * 6 + 3 + 1, 0],
   [{ pause: ['client'] }, 3, 1],
   [{}, 0, 0],

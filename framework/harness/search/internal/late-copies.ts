@@ -1,0 +1,49 @@
+/**
+ * Finds the times at which the copy of a request can do harm. A copy that is harmless at once and
+ * at the end may still meet one state in between, such as the sender's next lease.
+ */
+import { groupBy } from '../../../common/group-by.ts';
+import type { ObservedPlan } from './add-faults.ts';
+import { longestFaultMs } from './durations.ts';
+import type { AimPoint } from './sites.ts';
+
+/** The number of copies grows with the square of a run's length, so each request has a limit. */
+const MAX_COPIES = 20;
+
+/**
+ * Returns a function that lists the delays, from the sending of a request, after which its copy
+ * arrives right after a later write of its receiver.
+ * @param maxCopies the maximum length of each list
+ */
+export function copyDelaysMs(
+  { seen, tolerance }: ObservedPlan,
+  maxCopies: number = MAX_COPIES,
+): (site: AimPoint) => number[] {
+  const sites = [...seen.sites.groups.values()].flatMap(({ stored }) => stored);
+  const changesUs = new Map<string, number[]>();
+  for (const [node, own] of groupBy(sites, (site) => site.node)) {
+    // A node without a disk has its state in memory, and may change that whenever it acts.
+    const kind = seen.diskUsers.has(node) ? 'write' : 'instant';
+    const times = new Set(own.filter((site) => site.kind === kind).map(({ atUs }) => atUs));
+    changesUs.set(
+      node,
+      [...times].toSorted((a, b) => a - b),
+    );
+  }
+  const limitMs = longestFaultMs(tolerance, seen);
+  return (site) => {
+    if (site.kind !== 'message' || site.isReply) return [];
+    const times = changesUs.get(site.peer!) ?? [];
+    const first = times.findIndex((atUs) => atUs > site.atUs + site.delayUs);
+    const later = first < 0 ? [] : times.slice(first, first + maxCopies);
+    return later.map((atUs) => (atUs + 1 - site.atUs) / 1000).filter((ms) => ms <= limitMs);
+  };
+}
+
+/** Returns true if some request has more later writes than {@link copyDelaysMs} lists. */
+export function hasMoreCopies(observed: ObservedPlan): boolean {
+  const delaysOf = copyDelaysMs(observed, MAX_COPIES + 1);
+  return [...observed.seen.sites.groups.values()].some(({ stored }) =>
+    stored.some((site) => delaysOf(site).length > MAX_COPIES),
+  );
+}
