@@ -62,7 +62,7 @@ describe("a sweep of a user's scenario", () => {
     expect(await sweep('edited.ts --only-failed')).toEqual([0, showing('ran 2 runs')]);
   });
 
-  test.each(['wrong.ts --faults none', 'wrong.ts --latency 1ms', 'own-faults.ts'])(
+  test.each(['wrong.ts --faults none', 'wrong.ts --latency 1ms --faults none', 'own-faults.ts'])(
     'does not search with %s',
     async (line) => {
       expect(await sweep(`${line} --count 3`)).toEqual([0, showing('ran 3 runs')]);

@@ -10,9 +10,9 @@ function rowsOf(words: readonly string[], fixed: FixtureOptions = {}): string[] 
 
 test('each combination of values becomes the options of one sweep', () => {
   expect(rowsOf(['crash=none,s0+s1@2s', 'impl=reference,c++'])).toEqual([
-    '',
+    '--impl reference',
     '--impl c++',
-    '--crash s0,s1@2s',
+    '--crash s0,s1@2s --impl reference',
     '--crash s0,s1@2s --impl c++',
   ]);
   expect(rowsOf(['a=[1,2], "x,y"'])).toEqual(['--set a=[1,2]', '--set a="x,y"']);

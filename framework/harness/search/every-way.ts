@@ -6,7 +6,7 @@ import type { JobReport } from '../job/job.ts';
 export interface Scope {
   /**
    * Number of consecutive messages to vary. Each is delivered on time, delayed or dropped. Between
-   * servers, a drop also cuts the link for `lateMs`.
+   * servers, the drop of a request or a one-way message cuts the link for `lateMs`.
    */
   readonly messages: number;
   /** Number of messages at the start of the run that are left unchanged. */
@@ -84,13 +84,15 @@ function extendVariant(variant: Variant, report: JobReport, scope: Scope): Varia
     // sent before it, so the last call with the count `i` is the one that sent the message.
     const atMs = calls.findLast(({ sent }) => sent === i)?.atMs;
     const id = `cut ${message.link}`;
-    // Skip the message if its link has already been cut.
-    if (atMs === undefined || variant.faults.some((fault) => fault.id === id)) continue;
+    // The labs' network ties a reply to the link of its request, so a cut would not drop it.
+    const isReply = message.type.endsWith('.reply');
+    const isCut = !isReply && variant.faults.some((fault) => fault.id === id);
+    if (atMs === undefined || isCut) continue;
     const usualUs = typeof message.fate === 'string' ? 0 : message.fate.delayUs;
     const late = { ...message, fate: { delayUs: usualUs + Math.round(lateMs * 1000) } };
     variants.push({ ...variant, overrides: [...variant.overrides, late], next: i + 1 });
     const [from, to] = message.link.split('>') as [string, string];
-    if (isClient(from) || isClient(to)) {
+    if (isReply || isClient(from) || isClient(to)) {
       const lost: MessageOverride = { ...message, fate: 'drop' };
       variants.push({ ...variant, overrides: [...variant.overrides, lost], next: i + 1 });
     } else {

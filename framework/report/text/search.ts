@@ -66,7 +66,9 @@ const MEANINGS: Partial<Record<AutoFaultKind, string>> = {
 };
 
 /** Names the faults that a search has left out, and says how to turn them on. */
-export function untriedText({ off, isDiskPerfect }: UntriedFaults): string | undefined {
+export function untriedText({ off, isDiskPerfect, isScripted }: UntriedFaults): string | undefined {
+  if (isScripted === true)
+    return 'faults not tried: any but those that the scenario injects; to add more, set autoFaults';
   const names = off.map((kind) => (kind in MEANINGS ? `${kind} (${MEANINGS[kind]})` : kind));
   const parts = [
     off.length > 0 &&

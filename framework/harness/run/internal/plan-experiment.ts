@@ -1,7 +1,12 @@
 /** Turns an experiment into an ordinary plan, which needs no settings to be run or replayed. */
 import { PlanError, profileByName, withinBudget, type FaultAction } from '../../../../sim/index.ts';
+import { profileWith } from '../../../../sim/network/profile.ts';
 import type { JsonObject, Plan } from '../../../definitions/define/plan.ts';
-import type { DrawStream, Scenario } from '../../../definitions/define/scenario.ts';
+import {
+  isUsersScenario,
+  type DrawStream,
+  type Scenario,
+} from '../../../definitions/define/scenario.ts';
 import {
   busyInRounds,
   healingMs,
@@ -56,15 +61,36 @@ function timedPlan(scenario: Scenario, experiment: Experiment, inputs: Inputs): 
   const { given: params, listed, stream, draw } = inputs;
   const load = loadOf(scenario, experiment, params, listed);
   const hasNamedFaults = (experiment.faults[0] ?? experiment.changes ?? listed) !== undefined;
+  // The checks of a user's scenario may rely on its own faults, so the named ones add to those.
+  const replacesFaults = hasNamedFaults && !isUsersScenario(scenario);
   // The turns of a scenario would give some seeds another kind of load.
-  const drawn = draw(load?.params ?? params, stream, hasNamedFaults ? 0 : undefined);
+  const drawn = draw(load?.params ?? params, stream, replacesFaults ? 0 : undefined);
   const loaded = load ? loadedClients(scenario, drawn, load, stream) : drawn.clients;
   const { profile = drawn.profile, ...world } = scenario.experiment?.world?.(drawn.params) ?? {};
   const plan = { ...drawn, ...world, clients: reconfigured(scenario, experiment, drawn, loaded) };
-  if (hasNamedFaults) return withNamedFaults(scenario, experiment, { ...plan, profile }, inputs);
+  if (replacesFaults) {
+    const calm = withoutOwnFaults(scenario, { ...plan, profile });
+    return withNamedFaults(scenario, experiment, calm, inputs);
+  }
+  const own =
+    listed !== undefined
+      ? { ...plan, faults: [] }
+      : load === undefined
+        ? plan
+        : withRepeatedFaults(scenario, experiment, plan, { ...inputs, load });
+  return hasNamedFaults ? withNamedFaults(scenario, experiment, own, inputs) : own;
+}
+
+/** Replaces a plan's faults with those that its scenario draws for the whole time of a load. */
+function withRepeatedFaults(
+  scenario: Scenario,
+  experiment: Experiment,
+  plan: Plan,
+  { given: params, stream, draw, load }: Inputs & { readonly load: Load },
+): Plan {
   const topology = plannedTopology(scenario, plan);
-  const repeated = repeatedFaults(scenario, load!, topology, (round) =>
-    draw(load!.ofFaults, (name) => stream(`round ${round}/${name}`)),
+  const repeated = repeatedFaults(scenario, load, topology, (round) =>
+    draw(load.ofFaults, (name) => stream(`round ${round}/${name}`)),
   );
   const faults = repeated.faults.filter(namesOnly(topology));
   const budget = scenario.budget?.(plan.params);
@@ -161,7 +187,7 @@ function namesOnly({ servers, others, clients }: Topology): (fault: FaultAction)
     );
 }
 
-/** Replaces a plan's faults and its network with what the experiment names. */
+/** Adds the faults that the experiment names to a plan. */
 function withNamedFaults(
   scenario: Scenario,
   experiment: Experiment,
@@ -178,33 +204,46 @@ function withNamedFaults(
     ...context,
     hasTimedLoad: endMs !== undefined && !isJob,
   });
-  // A server's planned misbehavior, and a clerk that gives up, are faults that were not named.
-  const clients = plan.clients
-    .filter(({ id }) => !topology.servers.includes(id))
-    .map(withoutGivingUp);
   const delays = [...listed, ...faults].filter((one) => one.kind === 'delay');
   const delayMs = Math.max(0, ...delays.map(({ extraMs }) => extraMs[1]));
-  const { network: _, ...rest } = plan;
+  // A server's planned misbehavior, and a clerk that gives up, are faults that were not named.
+  const clients = isUsersScenario(scenario)
+    ? plan.clients
+    : plan.clients.filter(({ id }) => !topology.servers.includes(id)).map(withoutGivingUp);
   return {
-    ...rest,
-    ...reliableNetwork(scenario, plan, delayMs),
+    ...plan,
+    network: networkUnder(experiment, plan, delayMs),
     ...((delayMs > 0 || listed.length > 0) && { flushOnHeal: true }),
     ...(keepsFaults && { checksProgress: true }),
-    faults,
+    faults: [...plan.faults, ...faults],
     clients,
-    overrides: [],
   };
 }
 
-/** Returns a network without loss, which reports a failed call as the plan's network does. */
-function reliableNetwork(
-  { lab }: Scenario,
-  { profile, network }: Plan,
-  delayMs: number,
-): Pick<Plan, 'profile' | 'network'> {
-  const { style, steady } = profileByName(profile);
-  if (lab !== undefined || style === 'labrpc') return { profile: 'lab-reliable' };
-  // The default timeout of a call must cover a round trip, or the latency would act as a loss.
-  const timeoutMs = network?.callTimeoutMs ?? profileByName(steady).callTimeoutMs;
-  return { profile: steady, network: { callTimeoutMs: timeoutMs + 2 * delayMs } };
+/** Removes a plan's faults, and gives it a network without loss that reports failed calls alike. */
+function withoutOwnFaults({ lab }: Scenario, { network, ...plan }: Plan): Plan {
+  const calm = { ...plan, faults: [], overrides: [] };
+  const { style, steady } = profileByName(plan.profile);
+  if (lab !== undefined || style === 'labrpc') return { ...calm, profile: 'lab-reliable' };
+  const { callTimeoutMs = profileByName(steady).callTimeoutMs } = network ?? {};
+  return { ...calm, profile: steady, network: { callTimeoutMs } };
+}
+
+/** Adapts the settings of a plan's network to the named loss, and to a delay of `delayMs`. */
+function networkUnder({ faults }: Experiment, plan: Plan, delayMs: number): Plan['network'] {
+  const { style, callTimeoutMs, requestLossPpm, replyLossPpm } = profileWith(
+    plan.profile,
+    plan.network,
+  );
+  // A loss on all links for the whole run replaces the network's own, so that 0 means none.
+  const replacesLoss =
+    requestLossPpm + replyLossPpm > 0 &&
+    faults.some(({ kind, target, fromMs }) => kind === 'loss' && (target ?? fromMs) === undefined);
+  const network = {
+    ...plan.network,
+    ...(replacesLoss && { requestLossPpm: 0, replyLossPpm: 0 }),
+    // The default timeout of a call must cover a round trip, or the latency would act as a loss.
+    ...(style !== 'labrpc' && { callTimeoutMs: callTimeoutMs + 2 * delayMs }),
+  };
+  return Object.keys(network).length === 0 ? undefined : network;
 }

@@ -1,0 +1,110 @@
+/** Tests that the commands and the library keep the faults and settings of a user's scenario. */
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { packageFile } from '../../framework/common/node-package-file.ts';
+import { loadScenario, testProperty } from '../../tools/testing/index.ts';
+import { run } from '../testing/built-command.ts';
+
+const cwd = mkdtempSync(join(tmpdir(), 'faultlab own faults-'));
+mkdirSync(join(cwd, 'node_modules'));
+symlinkSync(packageFile('.'), join(cwd, 'node_modules', 'faultlab'), 'junction');
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+let files = 0;
+
+/** Writes a scenario with a server `s` that counts its requests, and returns the file's name. */
+function scenario(fields: string, client: string): string {
+  const name = `s${++files}.scenario.ts`;
+  writeFileSync(
+    join(cwd, name),
+    `import { defineScenario } from 'faultlab';
+    export default defineScenario({ name: 's${files}', description: 'a counter', ${fields}
+      setup(t) {
+        t.addNode('s', (env) => { let count = 0; env.serve({ add: () => ++count }); });
+        t.addClient('c', async (env) => { const add = () => env.call('s', 'add', null); ${client} });
+      },
+    });`,
+  );
+  return name;
+}
+
+const sweep = (args: string): ReturnType<typeof run> =>
+  run(`sweep ${args} --count 1 --jobs 1 --no-shrink`, { cwd });
+
+/** Holds unless a fault is added. */
+const COUNTS_ONCE = "t.expect('counts once', (await add()) === 1);";
+
+const OPTIONS = ['--latency 5ms', '--pause s@0ms..1ms', '--vary disk=lossy,torn'];
+
+describe('an option changes only what it names', () => {
+  const isolated = scenario(
+    "world: { faults: [{ id: 'apart', kind: 'partition', atMs: 0, groups: [['s'], ['c']] }] },",
+    "t.expect('is silent', (await add()) === undefined);",
+  );
+  const searched = scenario('autoFaults: { all: false, loss: true },', COUNTS_ONCE);
+
+  test.each([...OPTIONS, '--faults none'])("%s keeps the scenario's faults", async (option) => {
+    // A latency meets no message behind the partition, which makes that sweep vacuous.
+    expect((await sweep(`${isolated} ${option}`)).code).toBe(option.includes('latency') ? 2 : 0);
+  });
+
+  test.each(OPTIONS)('%s keeps the search', async (option) => {
+    expect((await sweep(`${searched} ${option}`)).code).toBe(1);
+    expect((await sweep(`${searched} ${option} --faults none`)).code).toBe(0);
+  });
+
+  test('a named fault applies to every run of the search', async () => {
+    const slow = scenario(
+      'autoFaults: { all: false, duplicate: true },',
+      "await add(); t.expect('is slow', env.monotonic() >= 100);",
+    );
+
+    expect((await sweep(`${slow} --latency 100ms`)).code).toBe(0);
+  });
+
+  test("only --loss replaces the loss of the scenario's network", async () => {
+    const lossy = scenario(
+      "world: { profile: 'lab-unreliable' },",
+      "for (let i = 0; i < 100; i++) t.expect('replies', (await add()) !== undefined);",
+    );
+
+    expect((await run(`run ${lossy} --latency 1ms --no-shrink`, { cwd })).code).toBe(1);
+    expect((await run(`run ${lossy} --loss 0`, { cwd })).code).toBe(0);
+  });
+
+  test('explore drops a reply', async () => {
+    const retried = scenario(
+      '',
+      "let n; while (!(n = await add())); t.expect('counts once', n === 1);",
+    );
+    const { code, out } = await run(`explore ${retried} --jobs 1`, { cwd });
+
+    expect([code, out]).toEqual([1, expect.stringContaining('add.reply')]);
+  });
+});
+
+describe('a scenario whose script', () => {
+  const script = (body: string): string => `async run(t) { await t.clientsDone(); ${body} },`;
+
+  test.each([
+    ['injects a fault is not searched', script("t.restart('s');"), true],
+    ['sets autoFaults is searched', `autoFaults: {}, ${script("t.restart('s');")}`, false],
+    ['restarts after heal is searched', script("t.heal(); t.restart('s');"), false],
+    [
+      'restarts after keepHealthy is searched',
+      script("t.keepHealthy(['s']); t.restart('s');"),
+      false,
+    ],
+  ])('%s', async (_, fields, passes) => {
+    const file = scenario(fields, COUNTS_ONCE);
+    const { code, out } = await sweep(file);
+    const options = { seed: 1, runs: 20, regressions: false, quiet: true } as const;
+    const report = await testProperty(await loadScenario(join(cwd, file)), options).catch(() => {});
+
+    expect([code === 0, report !== undefined]).toEqual([passes, passes]);
+    for (const text of passes ? [out, report!.text] : [])
+      expect(text).toContain('faults not tried');
+  });
+});
