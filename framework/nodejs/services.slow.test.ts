@@ -16,6 +16,8 @@ const parts = {
     const server = http.createServer((_, response) => setTimeout(() => response.end(), 200));
     server.listen(80);
     if (onSignal === 'drain') process.on('SIGTERM', () => server.close(() => process.exit(0)));
+    if (onSignal === 'fail') process.on('SIGTERM', () => process.exit(3));
+    if (onSignal === 'throw') process.on('SIGTERM', () => server.shutdown());
     if (onSignal === 'ignore') process.on('SIGTERM', () => {});
   },
   get() {
@@ -70,6 +72,17 @@ describe('terminate', () => {
     const { lines } = await simulate([`web ${mode}`, 'get'], { disk: 'lossy', faults });
     // The machine keeps its power, so the file is there although it was not synced.
     expect(lines).toEqual(['start 0 false', reply, 'start 1000 true']);
+  });
+
+  test.each([
+    ['fail', 'pass'],
+    ['throw', 'crash'],
+  ])('a server that does "%s" gets the verdict %s', async (mode, verdict) => {
+    const faults: FaultAction[] = [
+      { id: 'deploy', kind: 'terminate', node: 'server', atMs: 100, untilMs: 1000, graceMs: 50 },
+    ];
+
+    expect((await simulate([`web ${mode}`, 'get'], { faults })).result.verdict).toBe(verdict);
   });
 });
 

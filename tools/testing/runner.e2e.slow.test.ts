@@ -191,6 +191,71 @@ test('a run may be abandoned but not forgotten, and false gets a report', async 
   );
 });
 
+const CRASHING = `
+  import { withCluster } from 'faultlab/testing/labs';
+  const crashing = (crash) => withCluster('kv', { crash }, (kv) => kv.client().put('k', 'v', 0));
+  const idle = () => crashing('server@50s');
+  const effective = () => crashing('server@0s..5ms');`;
+
+test('under node:test, only the calls of one test count together', () => {
+  const folder = project({
+    'a.test.js': `${CRASHING}
+      import { describe, test } from 'node:test';
+      describe('suite', { concurrency: true }, () => {
+        test('idle', idle);
+        test('effective', effective);
+        test('both', () => idle().then(effective));
+      });
+      test('parent', (t) => effective().then(() => t.test('child', idle)));`,
+    'late.test.js': `${CRASHING}
+      import { test } from 'node:test';
+      test('late', (t) => t.after(idle));`,
+    'script.js': `${CRASHING} await idle(); await effective();`,
+  });
+  const text = node(folder, '--test-reporter=tap', 'a.test.js');
+
+  expect(text.match(/(not )?ok \d - (idle|effective|both|child)/g)).toEqual([
+    ...['not ok 1 - idle', 'ok 2 - effective', 'ok 3 - both', 'not ok 1 - child'],
+  ]);
+  expect(node(folder, 'late.test.js')).toContain('vacuous: the fault');
+  expect(node(folder, 'script.js')).not.toMatch(/vacuous|tests/);
+});
+
+test("in Vitest, a hook's calls are judged with their suite, or at once after their test", () => {
+  const suites = {
+    'before all': "beforeAll(idle); test('t', effective);",
+    'after all': "afterAll(idle); test('t', () => {});",
+    'both hooks': "beforeAll(idle); afterAll(effective); test('t', () => {});",
+    'idle at the end': "test('t', () => (onTestFinished(idle), effective()));",
+    'effective at the end': "test('t', () => onTestFinished(effective));",
+  };
+  const prelude = `${CRASHING}
+    import { afterAll, beforeAll, describe, onTestFinished, test } from 'vitest';`;
+  const described = Object.entries(suites).map(
+    ([name, body]) => `describe('${name}', () => { ${body} });`,
+  );
+  const folder = project({
+    'a.test.js': [prelude, ...described].join('\n'),
+    'b.test.js': `${prelude} await idle(); test('t', () => {});`,
+  });
+  const text = node(
+    folder,
+    VITEST,
+    'run',
+    '--no-isolate',
+    '--maxWorkers=1',
+    '--hookTimeout=600000',
+  );
+
+  expect(text.match(/(?<=FAIL +)\S.*/g)!.toSorted()).toEqual([
+    'a.test.js > after all',
+    'a.test.js > before all',
+    'a.test.js > idle at the end > t',
+    'b.test.js [ b.test.js ]',
+  ]);
+  expect(text).toContain('vacuous: the fault "crash server@50s" had no effect');
+});
+
 test('a package resolves as it does in Node.js', () => {
   const folder = project({
     'package.json': JSON.stringify({

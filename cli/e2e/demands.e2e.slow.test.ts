@@ -1,0 +1,438 @@
+/**
+ * Sends each topic of a demand through every entrance that can have it, once with a program that
+ * lacks what it has asked for, and once with the closest correct program.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { TOPICS, type Topic } from '../../framework/definitions/judge/demands.ts';
+import { ThreadTime } from '../../framework/loader/workers/node-thread-time.ts';
+import { registerModel } from '../../porcupine-ts/index.ts';
+import { faultlabMatchers, testProperty } from '../../tools/testing/index.ts';
+import { withCluster, type ClusterOptions, type KvService } from '../../tools/testing/labs.ts';
+import { operationInvariant, sometimes } from '../../framework/authoring/core.ts';
+import { raftInvariant } from '../../raft/index.ts';
+import {
+  ENTRANCES,
+  inTest,
+  openProject,
+  PASS,
+  type Edit,
+  type EntranceName,
+  type Program,
+} from '../testing/entrances.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'faultlab-demands-'));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+beforeAll(() => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  return () => warn.mockRestore();
+});
+
+interface Row<P> {
+  readonly topic: Topic;
+  readonly title: string;
+  /** What did not happen, and the remedy. */
+  readonly message: RegExp;
+  readonly wrong: P;
+  readonly right: P;
+}
+
+interface ProgramRow extends Row<Program> {
+  /** The fewest runs that the gap makes vacuous. A `quota` needs 20, which may be a shard. */
+  readonly scope: 'run' | 'set' | 'many' | 'quota';
+  /** The entrances that can express the programs. Default: all. */
+  readonly only?: readonly EntranceName[];
+  /** The entrances that one of the five exceptions lets pass, apart from the regressions. */
+  readonly excused?: readonly EntranceName[];
+}
+
+const ALL = Object.keys(ENTRANCES) as EntranceName[];
+/** A search duplicates requests, which lab 2 need not tolerate. */
+const UNSEARCHED = ALL.filter((name) => !name.includes('searched'));
+const SWEEPS = ['sweep', 'a stored sweep', 'a shard', 'merged shards'] as const;
+const OF_SEEDS = ['run', 'replay', 'view', ...SWEEPS] as const;
+const OF_PLANS = [
+  ...['run', 'replay', 'view', 'the playground'],
+  ...['run regressions', 'testRegressions', 'runScenario of plans'],
+] as const;
+
+const edited = (...edits: Edit[]): Program => ({ edits });
+const withField = (field: string): Program => edited(['checks:', `${field}, checks:`]);
+const NO_MODEL: Edit = [/checks: .*/, 'checks: [],'];
+const NO_RECORD: Edit = [/t\.record\(.*/, "env.call('server', 'read', null);"];
+const crashAt = (atMs: number): Program => ({
+  faults: [{ id: 'down', kind: 'crash', node: 'server', atMs, untilMs: atMs + 1 }],
+});
+const dropping = (type: string): Program => ({
+  overrides: [{ link: 'client>server', type, n: 0, fate: 'drop', untilHeal: true }],
+});
+const searchWithout = (...edits: Edit[]): Program =>
+  edited([/world: .*/, 'autoFaults: { crash: false, pause: false },'], NO_MODEL, ...edits);
+const situation = (holds: boolean): Program => ({
+  invariants: `export const odd = sometimes(operationInvariant('odd', () => ${holds}));`,
+});
+const OF_OPERATIONS = "export const any = operationInvariant('any', () => true);";
+const OF_RAFT = "export const terms = raftInvariant('terms', () => true);";
+const OF_SERVER = "export const keys = kvInvariant('keys', ({ node }) => node.entries !== null);";
+const LOCK = "export { makeLock } from 'faultlab/kvsrv';";
+const SERVER = `import { makeKvServer as make } from 'faultlab/kvsrv';
+  export const makeKvServer = (env) => make(env);`;
+const SMALL_LAB = { lab: 'kv/chaos', params: { clients: 1, operations: 20, chaosMs: 200 } };
+
+const PROGRAMS: readonly ProgramRow[] = [
+  {
+    topic: 'code',
+    title: 'a scenario that ignores its layers',
+    scope: 'run',
+    message: /the code under test did not run\. Check that/,
+    wrong: edited(['t.layers(env).', '']),
+    right: {},
+  },
+  {
+    topic: 'code',
+    title: 'a lab that uses none of the exports',
+    scope: 'run',
+    message: /uses none of its exports; choose a scenario/,
+    wrong: { ...SMALL_LAB, code: LOCK },
+    right: { ...SMALL_LAB, code: SERVER },
+    only: UNSEARCHED,
+    excused: ['suite and grade'],
+  },
+  {
+    topic: 'result',
+    title: 'a register that is never read',
+    scope: 'set',
+    message: /could have contradicted the model/,
+    wrong: edited([
+      "{ op: 'read' }, read, (reply) => reply",
+      "{ op: 'write', value: 1 }, read, () => ({})",
+    ]),
+    right: {},
+  },
+  {
+    topic: 'await',
+    title: 'a check without await',
+    scope: 'run',
+    message: /without waiting for "settles"; add an await/,
+    wrong: edited(['t.clientsDone();', "$& t.eventually('settles', 99, () => 'not yet');"]),
+    right: edited(['t.clientsDone();', "$& await t.eventually('settles', 99, () => undefined);"]),
+  },
+  {
+    topic: 'check',
+    title: 'a misspelt field',
+    scope: 'set',
+    message: /did you mean "count"\? If not, publish/,
+    wrong: withField("invariants: [{ name: 'i', watches: ['coun'], check() {} }]"),
+    right: withField("invariants: [{ name: 'i', watches: ['panic'], check() {} }]"),
+  },
+  {
+    topic: 'check',
+    title: 'an only invariant that never runs',
+    scope: 'set',
+    message: /no check ran.*; publish an initial state/,
+    wrong: {
+      edits: [['checks:', "invariants: [{ name: 'i', check() {} }], checks:"], NO_MODEL],
+      code: 'export const makeServer = (env) => env.serve({ read: () => ({ value: null }) });',
+    },
+    right: edited(['checks:', "invariants: [{ name: 'i', check() {} }], checks:"], NO_MODEL),
+  },
+  {
+    topic: 'any invariant',
+    title: 'only invariants of another lab',
+    scope: 'run',
+    message: /none of your invariants was evaluated; /,
+    wrong: { invariants: OF_RAFT },
+    right: { invariants: OF_RAFT + OF_OPERATIONS },
+  },
+  {
+    topic: 'invariant',
+    title: 'an invariant without its view()',
+    scope: 'run',
+    message: /"keys".*view\(\)/,
+    wrong: {
+      ...SMALL_LAB,
+      invariants: OF_SERVER + OF_OPERATIONS,
+      code: SERVER.replace('make(env)', '({ handlers: make(env).handlers })'),
+    },
+    right: { ...SMALL_LAB, invariants: OF_SERVER + OF_OPERATIONS, code: SERVER },
+    only: UNSEARCHED,
+  },
+  {
+    topic: 'operation',
+    title: 'requests that are not recorded',
+    scope: 'run',
+    message: /no operation ran\. .*t\.record/,
+    wrong: edited(NO_RECORD),
+    right: edited(NO_RECORD, NO_MODEL),
+  },
+  {
+    topic: 'operation',
+    title: 'a scenario that does not wait for its clients',
+    // Only runScenario needs that many.
+    scope: 'many',
+    message: /no operation ran\. Check that/,
+    wrong: edited(['await t.clientsDone', 't.clientsDone']),
+    right: {},
+  },
+  {
+    topic: 'wait',
+    title: 'a limit without a call',
+    scope: 'run',
+    message: /--max-wait had no wait to check.*t\.record/,
+    wrong: { ...edited(NO_RECORD, NO_MODEL), flags: '--max-wait 1s' },
+    right: { ...edited(NO_MODEL), flags: '--max-wait 1s' },
+    only: OF_SEEDS,
+  },
+  {
+    topic: 'plan',
+    title: 'healing before the clients run',
+    scope: 'set',
+    message: /t\.heal\(\) ended them at 0 ms; call it later/,
+    wrong: edited(['await t.clientsDone();', 't.heal(); $&']),
+    right: edited(['await t.clientsDone();', '$& t.heal();']),
+  },
+  {
+    topic: 'plan',
+    title: 'a misspelt type of message',
+    scope: 'many',
+    message: /no node sends or handles "Read"; correct the fault/,
+    wrong: edited(["kind: 'delay',", "$& types: ['Read'],"]),
+    right: edited(["kind: 'delay',", "$& types: ['write'],"]),
+  },
+  {
+    topic: 'fault',
+    title: 'a listed fault after the end',
+    scope: 'run',
+    message: /"down" had no effect; change its time/,
+    wrong: crashAt(9000),
+    right: crashAt(1),
+    only: [...OF_SEEDS, 'runScenario of seeds', 'overSeeds', 'testProperty'],
+  },
+  {
+    topic: 'saved fault',
+    title: 'a fault of a renamed method',
+    scope: 'run',
+    message: /no node sends or handles "get"; correct the fault/,
+    wrong: dropping('get'),
+    right: dropping('write'),
+    only: OF_PLANS,
+  },
+  {
+    topic: 'search',
+    title: 'requests that no fault can reach',
+    scope: 'set',
+    message: /no fault of the search had an effect\. Add the nodes/,
+    wrong: searchWithout(
+      [/t\.addClient[^]*?\}\);\n/, ''],
+      ['t.clientsDone()', "t.call('server', 'read', 0)"],
+    ),
+    right: searchWithout(),
+    only: ['a searched seed', 'a searched sweep', 'testProperty'],
+  },
+  {
+    topic: 'situation',
+    title: 'a situation that never occurs',
+    scope: 'set',
+    message: /"odd" was observed in no run; add faults/,
+    wrong: situation(false),
+    right: situation(true),
+    excused: ['runScenario of seeds'],
+  },
+  {
+    topic: 'probe',
+    title: 'a probe that is never reached',
+    scope: 'quota',
+    message: /"wrote" happened in no run, but should within 20 seeds; check that/,
+    wrong: withField("probes: [{ name: 'wrote', within: 20 }]"),
+    right: withField("probes: [{ name: 'read', within: 20 }]"),
+    only: [...OF_SEEDS, 'suite and grade', 'overSeeds', 'testProperty'],
+  },
+  {
+    topic: 'minimum',
+    title: 'too few operations',
+    scope: 'quota',
+    message: /in 20 of 20 runs, "operations" stayed below 3; make the runs do more/,
+    wrong: { ...withField('atLeast: { operations: 3 }'), code: false },
+    right: { ...withField('atLeast: { operations: 2 }'), code: false },
+    only: [...OF_SEEDS, 'overSeeds'],
+  },
+  {
+    topic: 'disturbance',
+    title: 'faults that start after the load has ended',
+    scope: 'quota',
+    message: /runs, the faults met no operation; start them earlier/,
+    wrong: { lab: 'kv', code: false, params: { chaosMs: 600_000, operations: 2, clients: 1 } },
+    right: { lab: 'kv', code: false, params: { chaosMs: 300, operations: 60, clients: 1 } },
+    only: OF_SEEDS,
+  },
+];
+
+/** Returns true if an entrance must refuse the pass of a row's wrong program. */
+function isVacuous({ topic, scope, excused = [] }: ProgramRow, name: EntranceName): boolean {
+  const { judges } = ENTRANCES[name];
+  if (excused.includes(name)) return false;
+  if (judges === 'a regression') return topic === 'saved fault';
+  return judges === 'a whole set' || scope === 'run' || (judges === 'a part' && scope === 'quota');
+}
+
+describe.each(PROGRAMS)('$topic: $title', (row) => {
+  const { scope, message, wrong, right, only = ALL } = row;
+  const runs = scope === 'many' || scope === 'quota' ? 20 : 2;
+  const projects = new Map<Program, Awaited<ReturnType<typeof openProject>>>();
+  beforeAll(async () => {
+    for (const program of [wrong, right]) projects.set(program, await openProject(root, program));
+  });
+
+  test.each(only)('%s', async (name) => {
+    const outcomeOf = (program: Program): Promise<string> =>
+      ENTRANCES[name].enter(projects.get(program)!, runs);
+
+    expect(await outcomeOf(wrong)).toMatch(isVacuous(row, name) ? message : /^pass$/);
+    expect(await outcomeOf(right)).toBe(PASS);
+  });
+});
+
+type Call = () => unknown;
+
+const put = (kv: KvService): Promise<unknown> => kv.client().put('k', 'v', 0);
+const inCluster =
+  (options: ClusterOptions, body = put): Call =>
+  () =>
+    withCluster('kv', options, body);
+const crashAfter = (afterCalls: number): Call =>
+  inCluster(
+    { faults: [{ kind: 'crash', node: 'server', afterCalls, atMs: 0, untilMs: 5 }] },
+    async (kv) => [await put(kv), await put(kv)],
+  );
+const crashingLeader =
+  (afterMs: number): Call =>
+  () =>
+    withCluster('raft', {}, async (cluster) => {
+      await cluster.sleep(afterMs);
+      cluster.crash('leader');
+    });
+const checking =
+  (history: Parameters<typeof faultlabMatchers.toBeLinearizable>[0]): Call =>
+  () =>
+    faultlabMatchers.toBeLinearizable(history as never, registerModel);
+const withoutTime =
+  (options: object): Call =>
+  async () => {
+    const { scenario } = await openProject(root, edited([/world: .*/, '']));
+    const clock = vi.spyOn(ThreadTime.prototype, 'look').mockReturnValue(Infinity);
+    onTestFinished(() => clock.mockRestore());
+    await testProperty(scenario, { quiet: true, regressions: false, ...options });
+  };
+
+/** The demands of the calls that take no scenario, and of those that only one call can have. */
+const CALLS: readonly Row<Call>[] = [
+  {
+    topic: 'code',
+    title: 'withCluster',
+    message: /uses none of its exports; choose/,
+    wrong: inCluster({ layers: { makeLock: () => undefined } }),
+    right: inCluster({}),
+  },
+  {
+    topic: 'any invariant',
+    title: 'withCluster',
+    message: /none of your invariants was evaluated; /,
+    wrong: inCluster({ invariants: [raftInvariant('terms', () => true)] }),
+    right: inCluster({ invariants: [operationInvariant('any', () => true)] }),
+  },
+  {
+    topic: 'situation',
+    title: 'withCluster',
+    message: /"odd" was observed in no run; add faults/,
+    wrong: inCluster({ invariants: [sometimes(operationInvariant('odd', () => false))] }),
+    right: inCluster({ invariants: [sometimes(operationInvariant('odd', () => true))] }),
+  },
+  {
+    topic: 'fault',
+    title: 'an option of withCluster',
+    message: /had no effect; change its time/,
+    wrong: inCluster({ crash: 'server@50s' }),
+    right: inCluster({ crash: 'server@0s..5ms' }),
+  },
+  {
+    topic: 'fault',
+    title: 'a pasted fault of withCluster',
+    message: /none of the faults .* had an effect; lengthen the body/,
+    wrong: crashAfter(8),
+    right: crashAfter(1),
+  },
+  {
+    topic: 'role',
+    title: 'withCluster',
+    message: /"leader" never stood for a node; wait until/,
+    wrong: crashingLeader(1),
+    right: crashingLeader(2000),
+  },
+  {
+    topic: 'history',
+    title: 'toBeLinearizable',
+    message: /in toBeLinearizable, .*could have contradicted the model/,
+    wrong: checking([]),
+    right: checking([
+      { client: 0, call: 0, return: 1, input: { op: 'read' }, output: { value: null } } as never,
+    ]),
+  },
+  {
+    topic: 'budget',
+    title: 'testProperty',
+    message: /ended before any fault was tried\. Raise durationMs/,
+    wrong: withoutTime({}),
+    right: withoutTime({ runs: 1 }),
+  },
+];
+
+test.each(CALLS)('$topic: $title', async ({ message, wrong, right }) => {
+  expect(await inTest(wrong)).toMatch(message);
+  expect(await inTest(right)).toBe(PASS);
+});
+
+test('a body of withCluster need not make any operation', async () => {
+  const idle = (): Promise<void> => withCluster('kvraft', {}, (cluster) => cluster.sleep(500));
+
+  expect(await inTest(idle)).toBe(PASS);
+});
+
+/** The fields in which two seeds of 0.21.0 reported their gaps, and the verdicts of that release. */
+const STORED: readonly (readonly [
+  first: object,
+  second: object,
+  whole: boolean,
+  shard: boolean,
+])[] = [
+  [{}, {}, false, false],
+  [{ vacuity: 'idle' }, { vacuity: 'unreadable' }, true, true],
+  [{ vacuity: 'idle' }, {}, false, false],
+  [{ unmet: ['a', 'b'] }, { unmet: ['b'] }, true, false],
+  [{ unmet: ['a'] }, { unmet: ['b'] }, false, false],
+  [{ situations: { odd: 0 } }, { situations: { odd: 0 } }, true, false],
+  [{ situations: { odd: 0 } }, { situations: { odd: 1 } }, false, false],
+];
+
+test.each(STORED)('stored: a sweep with %j and %j', async (first, second, whole, shard) => {
+  const project = await openProject(root, {});
+  const isVacuousAs = async (flags: string): Promise<boolean> => {
+    const file = await project.sweep(flags);
+    project.rewriteSeeds(file, (line, i) => ({
+      ...line,
+      demands: undefined,
+      ...[first, second][i],
+    }));
+    return (await project.command(`report show ${file}`)) !== PASS;
+  };
+
+  expect(await isVacuousAs('--count 2')).toBe(whole);
+  expect(await isVacuousAs('--count 4 --shard 1/2')).toBe(shard);
+});
+
+test('the tables have every topic', () => {
+  const tested = new Set(['stored', ...[...PROGRAMS, ...CALLS].map(({ topic }) => topic)]);
+
+  expect(TOPICS.filter((topic) => !tested.has(topic))).toEqual([]);
+});
