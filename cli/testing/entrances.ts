@@ -100,7 +100,7 @@ class Project {
     this.program = program;
     this.code = code;
     this.scenario = scenario;
-    this.options = { ...(code.impl && { implementation }), params, faults };
+    this.options = { ...(code.impl && { implementation }), ...(params && { params }), faults };
     this.words = [
       lab ?? 'scenario.js',
       code.impl && '--impl code.js',

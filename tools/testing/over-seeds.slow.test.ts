@@ -85,7 +85,7 @@ describe('a sweep with too little activity fails', () => {
     const bounded = overSeeds(odd, { seeds: dull, atLeast: { done: 2 } });
 
     await expect(bounded).rejects.toThrow(
-      'too little activity to trust the result: in 3 of 3 runs, "done" stayed below 2',
+      'too little activity to trust the result: in 6 of 6 runs, "done" stayed below 2',
     );
     await expect(overSeeds(odd, { seeds: dull, atLeast: { done: 1 } })).resolves.toBeDefined();
   });
