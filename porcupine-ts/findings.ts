@@ -17,7 +17,6 @@ import { ModelError } from './model/model-error.ts';
 import type { Model } from './model/model.ts';
 import { MemoryBudget } from './search/memory-budget.ts';
 import { PartitionSearch, type SearchOutcome } from './search/partition-search.ts';
-import { isUnreadable } from './reading/unchecked.ts';
 import { StepProbe } from './reading/step-probe.ts';
 
 /**
@@ -128,8 +127,6 @@ export class Findings<S, I, O> {
       const reason = stopped ?? (this.isOutOfMemory ? 'memory' : 'steps');
       return { verdict: 'unknown', ...size, reason, ...(bottleneck && { bottleneck }), ...parts };
     }
-    if (isUnreadable(size.unchecked))
-      return { verdict: 'unknown', ...size, reason: 'unreadable', ...parts };
     const linearization = found.map(({ partialLinearizations: [only] }) => only!);
     return { verdict: 'ok', ...size, linearization, ...parts };
   }

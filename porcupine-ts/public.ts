@@ -37,7 +37,7 @@ export { ModelError } from './model/model-error.ts';
 export type { Operation } from './history/operation.ts';
 export type { AnyHistory, RecordedOperation } from './history/recorded.ts';
 export type { UncheckedResults, UnreadResult } from './reading/unchecked.ts';
-export type { Ambiguity } from './reading/weak-guess.ts';
+export type { Ambiguity } from './reading/doubt.ts';
 export { validateHistory } from './history/validate-history.ts';
 export type { ConsistencyLevel } from './levels/consistency/anomalies.ts';
 export {

@@ -61,7 +61,8 @@ describe('binary input is rejected with its line and a remedy', () => {
   ])('%s', (_what, bytes, message) => {
     const file = fileOf(bytes);
     expect(() => readText(file)).toThrow(`file: ${message}`);
-    expect(() => [...textPieces(file)]).toThrow(`file: ${message}`);
+    if (message.includes('not UTF-8')) expect([...textPieces(file)]).toEqual(['a\nb\nZo\uDCFF\n']);
+    else expect(() => [...textPieces(file)]).toThrow(`file: ${message}`);
   });
 
   test('a folder or a missing file is rejected', () => {
@@ -104,13 +105,8 @@ describe('a large file, piece by piece', () => {
     expect(pieces.join('') === readText(fileOf(long))).toBe(true);
   });
 
-  test('reports the line that is not text', () => {
-    const bytes = Buffer.concat([Buffer.from(long), Buffer.from('\n\xEB', 'latin1')]);
-    const read: string[] = [];
-    const readAll = (): void => {
-      for (const piece of textPieces(fileOf(bytes))) read.push(piece);
-    };
-    expect(readAll).toThrow('line 500004: not UTF-8 text');
-    expect(read.length).toBeGreaterThan(0);
+  test('marks only the bytes that are not text', () => {
+    const bytes = Buffer.concat([Buffer.from(`${long}\n\uFFFD\n`), Buffer.from('\xEB', 'latin1')]);
+    expect([...textPieces(fileOf(bytes))].join('').slice(-4)).toBe('\n\uFFFD\n\uDCFF');
   });
 });

@@ -2,6 +2,7 @@ import { isAscii, isUtf8 } from 'node:buffer';
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { decodeText, hasUtf16Mark } from '../nodejs/load/decode-text.ts';
+import { decodeLines } from './decode-lines.ts';
 import { FileError } from './file-error.ts';
 import { checkReads } from './node-outputs.ts';
 
@@ -26,28 +27,28 @@ export function readText(file: string): string {
 
 /**
  * Like {@link readText}, but yields chunks of whole lines so that a large file is never in memory
- * at once. Compressed files, UTF-16 files and pipes are yielded as one chunk.
+ * at once. Compressed files, UTF-16 files and pipes are yielded as one chunk. Bytes that are not
+ * UTF-8 are marked as by {@link decodeLines}, and the caller must reject them.
  * @throws FileError
  */
 export function* textPieces(file: string): Generator<string, void> {
   checkReads([file]);
   const { size = 0 } = statSync(file, { throwIfNoEntry: false }) ?? {};
-  // Read a small file whole, so that encoding errors are reported before any line is parsed.
-  if (size <= PIECE_BYTES || size > MAX_BYTES) return yield readText(file);
+  if (size <= PIECE_BYTES || size > MAX_BYTES) return yield piecesOf(file).text(true);
   let isCut = false;
   let opened: number | undefined;
   try {
     opened = openSync(file, 'r');
     for (const lines of wholeLines(opened)) {
-      if (lines === undefined || !isPlain(lines)) {
-        // The file is gzipped, in UTF-16 or invalid. `readText` decodes it or reports the bad line.
-        const text = readText(file);
+      if (lines === undefined || lines.includes(0) || (!isCut && needsWholeDecoding(lines))) {
+        // The file is gzipped, in UTF-16 or binary, so it is decoded or rejected as a whole.
+        const text = piecesOf(file).text(true);
         if (isCut) throw new FileError(file, 'changed while it was being read; try again');
         return yield text;
       }
       isCut = true;
       // For ASCII, latin1 gives the same string in a quarter of the time.
-      yield plainText(lines.toString(isAscii(lines) ? 'latin1' : 'utf8'));
+      yield plainText(isAscii(lines) ? lines.toString('latin1') : decodeLines(lines));
     }
   } catch (error) {
     throw unreadable(file, error);
@@ -72,10 +73,6 @@ function* wholeLines(opened: number): Generator<Buffer | undefined, void> {
     if (kept > MAX_LINE_BYTES) return yield undefined;
     if (kept === bytes.length) bytes = Buffer.concat([bytes], 2 * kept);
   }
-}
-
-function isPlain(bytes: Buffer): boolean {
-  return isUtf8(bytes) && !bytes.includes(0);
 }
 
 /** Removes a byte order mark and converts Windows line endings. */
@@ -126,14 +123,15 @@ export class TextPieces {
 
   /**
    * Decodes the collected chunks as {@link readText} does.
+   * @param isLoose true to mark bytes that are not UTF-8, as {@link textPieces} does
    * @throws FileError
    */
-  text(): string {
+  text(isLoose: boolean = false): string {
     const bytes = Buffer.concat(this.pieces);
     // Free the chunks before decoding. Otherwise the input would be in memory three times: as
     // chunks, as `bytes` and as the decoded string.
     this.pieces.length = 0;
-    return checkedText(bytes, this.name);
+    return checkedText(bytes, this.name, isLoose);
   }
 }
 
@@ -143,8 +141,8 @@ function lineEndsIn(bytes: Buffer): number {
   return count;
 }
 
-function checkedText(bytes: Buffer, name: string): string {
-  const text = decoded(unpacked(bytes, name), name);
+function checkedText(bytes: Buffer, name: string, isLoose: boolean): string {
+  const text = decoded(unpacked(bytes, name), name, isLoose);
   const zero = text.indexOf('\0');
   if (zero !== -1) {
     const line = text.slice(0, zero).split('\n').length;
@@ -215,7 +213,8 @@ function tooLarge(when: string): string {
   return `too large: more than ${MAX_BYTES} bytes${when}`;
 }
 
-function decoded(bytes: Buffer, name: string): string {
+function decoded(bytes: Buffer, name: string, isLoose: boolean): string {
+  if (isLoose && !hasUtf16Mark(bytes)) return decodeLines(bytes);
   try {
     return decodeText(bytes, 'data');
   } catch {

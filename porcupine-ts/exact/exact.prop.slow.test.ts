@@ -8,7 +8,7 @@ import type { Operation } from '../history/operation.ts';
 import { closedLoop } from '../testing/closed-loop.ts';
 import { distinct } from '../testing/distinct-values.ts';
 import { everyModel, workloadOf } from '../testing/every-workload.ts';
-import { isLinearizable } from '../testing/oracle.ts';
+import { isLinearizable, verdictOfOrders } from '../testing/oracle.ts';
 import { randomSource, type RandomSource } from '../testing/random-source.ts';
 import * as workloads from '../testing/workloads.ts';
 import type { FaultyWorkload } from '../testing/workloads.ts';
@@ -90,12 +90,14 @@ function agreement<S, I extends { readonly op: string }, O>(
       const workload = create();
       const history = suspiciousHistory(workload, randomSource(seed));
       const exact = checkOperations(workload.model, history);
-      counts[exact.verdict]++;
+      counts[verdictOfOrders(exact)]++;
       if (exact.steps === 0) counts.exact++;
       const searched = checkOperations(workload.model, history, { algorithm: 'search' });
       expect(exact.verdict).toBe(searched.verdict);
       if (history.length <= 7) {
-        expect(exact.verdict).toBe(isLinearizable(workload.model, history) ? 'ok' : 'illegal');
+        expect(verdictOfOrders(exact)).toBe(
+          isLinearizable(workload.model, history) ? 'ok' : 'illegal',
+        );
       }
       if (exact.violation !== undefined) expectEvidence(workload, history, exact.violation);
     }),

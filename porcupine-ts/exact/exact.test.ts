@@ -104,10 +104,10 @@ describe('registers', () => {
     expect(checkOperations(registerModel, [a, lost]).linearization).toEqual([[0]]);
   });
 
-  test('a completed read with an unknown result fits anywhere', () => {
+  test('a completed read with an unknown result contradicts nothing', () => {
     const history = [a, done(2, 0, 9, read, undefined), done(3, 2, 3, read, { value: 'a' })];
-    expect(reasonOf(registerModel, history)).toBe('ok');
-    expect(checkOperations(registerModel, history).linearization).toHaveLength(1);
+    expect(reasonOf(registerModel, history)).toBe('unknown');
+    expect(checkOperations(registerModel, history).reason).toBe('unreadable');
   });
 
   test('values that were written twice need no search', () => {
@@ -181,7 +181,8 @@ describe('compare-and-set registers', () => {
       done(3, 4, 5, cas('z', 'b'), {}),
       done(4, 6, 7, read, {}),
     ];
-    for (const from of ['a', 'z']) expect(reasonOf(casRegisterModel, history(from))).toBe('ok');
+    for (const from of ['a', 'z'])
+      expect(reasonOf(casRegisterModel, history(from))).toBe('unknown');
   });
 });
 

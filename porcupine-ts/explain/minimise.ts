@@ -8,6 +8,7 @@ import { buildTimeline } from '../history/timeline.ts';
 import type { Model } from '../model/model.ts';
 import { ddmin } from './ddmin.ts';
 import { Relaxation, returnedByCall } from './relaxation.ts';
+import { hasNoEffect } from '../reading/doubt.ts';
 import { simplifyPart } from '../search/simplify-part.ts';
 import { searchRelaxed } from './relaxed-search.ts';
 import { StatesBefore } from './states-before.ts';
@@ -131,7 +132,8 @@ function partOf<S, I, O>(
   { partition }: Violation<I, O>,
 ): Part<I, O> {
   const indices = Int32Array.from(history.keys()).filter(
-    (index) => model.partitionKey?.(history[index]!.input) === partition,
+    (index) =>
+      model.partitionKey?.(history[index]!.input) === partition && !hasNoEffect(history[index]!),
   );
   const operations = Array.from(indices, (index) => history[index]!);
   return { key: partition, operations, indices, timeline: buildTimeline(operations) };

@@ -1,9 +1,7 @@
 /** Warnings that the readers of several layouts share. */
 import { shown } from '../model/excerpt.ts';
+import { NO_REPLY } from '../reading/outcomes.ts';
 import type { HistoryWarning } from './annotated-history.ts';
-
-/** Matches an error after which a request may still take effect. */
-export const NO_REPLY: RegExp = /timed?.?out|deadline|maybe|cancel|reset|broken pipe|\bEOF/i;
 
 /** Says how to turn a field into the key. */
 export const KEY_ADVICE = 'If it holds the key, name it "key"';

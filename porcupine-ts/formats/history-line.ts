@@ -1,4 +1,5 @@
 import type { Operation } from '../history/operation.ts';
+import type { Evidence } from '../reading/doubt.ts';
 import type { JsonLine } from './json-fields.ts';
 
 /**
@@ -11,7 +12,7 @@ export interface ReadOperation {
 }
 
 /** The extra fields of a history line, which are stored as the operation's `metadata`. */
-export interface HistoryLineMetadata {
+export interface HistoryLineMetadata extends Evidence {
   /** One-based line number in the file. */
   readonly line: number;
   /**
@@ -23,8 +24,6 @@ export interface HistoryLineMetadata {
   readonly session?: unknown;
   /** The client's incarnation, if it has restarted. Each incarnation is a session of its own. */
   readonly incarnation?: number;
-  /** The field, in the output or next to it, that reports a failure which the model ignores. */
-  readonly reportedFailure?: unknown;
   readonly tags?: unknown;
   /**
    * The simulated times of the operation's call and return, in µs. They are for display, in files
@@ -81,9 +80,12 @@ function metadataOf({ number, fields }: JsonLine, id: string | number): HistoryL
     line: number,
     id,
   };
-  const { session, incarnation, tags, invokedUs, completedUs } = fields;
+  const { session, incarnation, tags, invokedUs, completedUs, undefinedFrom, gaveUp } = fields;
   if (session !== undefined) metadata.session = session;
   if (typeof incarnation === 'number') metadata.incarnation = incarnation;
+  if (undefinedFrom === 'reply' || undefinedFrom === 'client')
+    metadata.undefinedFrom = undefinedFrom;
+  if (typeof gaveUp === 'number' && gaveUp >= Number(fields['invoked'])) metadata.gaveUp = gaveUp;
   if (tags !== undefined) metadata.tags = tags;
   // `invokedUs` and `completedUs` are only displayed. They never affect the order of the operations
   // or the verdict.

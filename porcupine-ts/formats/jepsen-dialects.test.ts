@@ -5,7 +5,7 @@ import type { AnyIsolationLevel } from '../levels/transactions/isolation-level.t
 import { models } from '../models/index.ts';
 import { listAppendModel } from '../models/transactions.ts';
 import { formatOf } from './format-of.ts';
-import { parseAnnotatedHistory } from './parse-history.ts';
+import { parseAnnotatedHistory, parseHistory } from './parse-history.ts';
 
 function check(text: string, name: string): { verdict: string; warnings: string } {
   const { history, warnings = [] } = parseAnnotatedHistory(text, formatOf(text), models[name]!);
@@ -122,4 +122,40 @@ describe('line ends and commas', () => {
     const message = `line ${number}: not JSON: remove the trailing comma`;
     expect(() => check(text, 'versioned-kv')).toThrow(message);
   });
+});
+
+describe('a write whose :invoke has nil', () => {
+  const edn = (events: string[]): string =>
+    events
+      .map((event) =>
+        event.replace(/^(\S+) (\S+) (\S+) (.*)/, '{:process $1, :type :$2, :f :$3, :value $4}'),
+      )
+      .join('\n');
+  const late = ['0 invoke write nil', '0 ok write 5'];
+  const read = (value: string): string[] => ['1 invoke read nil', `1 ok read ${value}`];
+  const keyed = ['0 invoke write [:k nil]', '0 ok write [:k 5]', '1 invoke read [:k nil]'];
+
+  test.each([
+    [[...late, ...read('5')], 'ok'],
+    [[...late, ...read('nil')], 'illegal'],
+    [['0 invoke write nil', '0 ok write nil', ...read('nil')], 'ok'],
+    [[...keyed, '1 ok read [:k 5]'], 'ok'],
+    [[...keyed, '1 ok read [:k nil]'], 'illegal'],
+    [[...late, '2 invoke write nil', '2 info write 6', ...read('6')], 'ok'],
+    [[...late, '2 invoke write nil', '2 info write nil', ...read('5')], 'ok'],
+    [[...late, '2 invoke write nil', '2 info write nil', ...read('nil')], 'unknown'],
+  ])('takes the value of its completion: %j', (events, verdict) => {
+    expect(check(edn(events), 'register').verdict).toBe(verdict);
+  });
+});
+
+test('bytes that are not UTF-8 reject only a line that is used', () => {
+  const parse = (value: string, message: string) =>
+    parseHistory(
+      `INFO jepsen.util - 0 :invoke :write "${value}"\nINFO ${message}`,
+      'jepsen',
+      models['register']!,
+    );
+  expect(parse('a\uFFFD', 'done \uDCFF')).toHaveLength(1);
+  expect(() => parse('a\uDCFF', 'done')).toThrow('line 1: not UTF-8');
 });

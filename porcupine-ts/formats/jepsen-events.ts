@@ -60,7 +60,7 @@ const TYPES: ReadonlyMap<unknown, EventType> = new Map(
  */
 export function readJepsenEvents(text: string, warnings: HistoryWarning[]): JepsenEvent[] {
   if (!/^\s*[[({#;]/.test(text)) return readLineEvents(text, warnings);
-  assertWithinLimits(text);
+  assertWithinLimits(text, (line) => line.startsWith(';'));
   const events: JepsenEvent[] = [];
   for (const event of /^\s*\[?\s*\{\s*"/.test(text) ? jsonEvents(text) : ednEvents(text)) {
     if (events.push(event) > MAX_LINES) throw tooManyError('events', event.line);
@@ -115,7 +115,8 @@ function readLineEvents(text: string, warnings: HistoryWarning[]): JepsenEvent[]
    */
   let context: string | undefined;
   let skipped: { line: number; lastLine: number; message: string } | undefined;
-  for (const { number: line, text: whole } of numberedLines(text)) {
+  const isMessage = (whole: string): boolean => !EVENT_START.test(whole.replace(LOG_PREFIX, ''));
+  for (const { number: line, text: whole } of numberedLines(text, isMessage)) {
     const body = whole.replace(LOG_PREFIX, '');
     if (EVENT_START.test(body)) {
       const reader = new EdnReader(body, 0, line);

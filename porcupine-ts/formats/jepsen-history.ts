@@ -8,6 +8,7 @@ import { models } from '../models/index.ts';
 import { NIL_READ, zeroNilRead } from './counter-nil.ts';
 import { textOf } from './edn.ts';
 import { EventPairing, type LogEvent, UNNAMED_PROCESS } from './event-pairing.ts';
+import { withCompletedValues, withUnknownValues } from './jepsen-late-values.ts';
 import { expandDrains } from './jepsen-drain.ts';
 import { type JepsenEvent, readJepsenEvents } from './jepsen-events.ts';
 import { inputOf, isTransactional, outputOf } from './jepsen-operation.ts';
@@ -37,7 +38,7 @@ export function parseJepsenHistory(
   model: AnyModel,
 ): AnnotatedHistory<unknown, unknown> {
   const warnings: HistoryWarning[] = [];
-  const events = readJepsenEvents(text, warnings);
+  const { events, valueless } = withCompletedValues(readJepsenEvents(text, warnings), model);
   const clients = clientsOf(events);
   const ofClients = events.filter(({ process }) => clients.has(process));
   const hasCalls = ofClients.length === 0 || ofClients.some(({ type }) => type === 'invoke');
@@ -92,7 +93,8 @@ export function parseJepsenHistory(
   const [nil] = operations.filter((one) => zeroNilRead(model, one));
   if (nil !== undefined) warnings.push({ line: events[nil.return! - 1]!.line, message: NIL_READ });
   warnings.push(...failureWarnings(ofClients, model));
-  const history = model === queueModel ? expandDrains(operations, warnings) : operations;
+  const expanded = model === queueModel ? expandDrains(operations, warnings) : operations;
+  const history = withUnknownValues(expanded, valueless, warnings);
   return { history, annotations, failed: pairing.failed, warnings };
 }
 

@@ -21,7 +21,8 @@ import { fieldsNote, JsonLine, LAYOUT_ADVICE } from './json-fields.ts';
 import { isNestedDeeper, MAX_DEPTH } from './limits.ts';
 import { LineOrder } from './line-order.ts';
 import { type Lines, type NumberedLine, numberedLines } from './lines.ts';
-import { codeOf, failureIn, FILE_ADVICE } from '../reading/reported-failure.ts';
+import { codeOf, failureIn, FILE_ADVICE, mayHaveWritten } from '../reading/reported-failure.ts';
+import { outcomeOfFailure } from '../reading/outcomes.ts';
 import { builtInOf } from '../model/built-in.ts';
 import { isRecord, type OperationShape, type Shapes } from '../model/shape.ts';
 import { timeWarnings } from './time-warnings.ts';
@@ -109,10 +110,11 @@ export class LineReader {
       if (line.exact !== undefined) this.timestamps.ofAnnotation.set(index, line.exact);
     } else {
       const read = this.adapt?.(line, () => this.parse(line)) ?? this.parse(line);
-      const { metadata, return: end } = read.operation;
+      const { metadata, output } = read.operation;
       // An operation that has failed has no result to infer from a null or a bare output.
       const hasFailed = (metadata as HistoryLineMetadata).reportedFailure !== undefined;
-      if (hasFailed && end !== undefined && isFlat(line) && !isRecord(line.fields['output']))
+      const isInferred = hasFailed && output !== undefined && !isRecord(line.fields['output']);
+      if (isInferred && isFlat(line))
         throw line.error(`the line reports a failure. ${FILE_ADVICE}`);
       if (!hasFailed && zeroNilRead(this.model, read.operation)) this.firstNilLine ??= line.number;
       checkOperation(line, read.operation, this.model);
@@ -129,27 +131,20 @@ export class LineReader {
     const read = isGeneral ? readHistoryLine(line) : this.flatLines.read(line);
     const { operation } = read;
     const shape = this.shapes?.[(operation.input as { op: string } | null)?.op ?? ''];
-    if (shape === undefined || operation.return === undefined || !read.counts) return read;
-    const isWrite = this.mayHaveWritten(operation);
+    if (shape === undefined) return read;
+    // The status "failed" does not win over an error such as a timeout in the result.
+    if (!read.counts && outcomeOfFailure(failureIn(line.fields['output'], {})) === 'pending')
+      return { operation: { ...operation, return: undefined }, counts: true };
+    if (operation.return === undefined || !read.counts) return read;
+    const isWrite = mayHaveWritten(this.model, operation.input, operation.output);
     const reportedFailure = failureOf(line, operation.output, shape.output, isWrite);
     if (!isWrite) {
       if (reportedFailure !== undefined)
         Object.assign(operation.metadata as object, { reportedFailure });
     } else if (reportedFailure !== undefined) {
-      // A history that a run has saved must always open.
-      return this.writes.failedWrite(line, operation, reportedFailure, !this.isOfRun);
+      return this.writes.failedWrite(operation, reportedFailure);
     } else if (!this.isOfRun) this.writes.noteWrite(line, shape);
     return read;
-  }
-
-  /** Returns false if the model takes an operation as a read, or as rejected or uncertain. */
-  private mayHaveWritten({ input, output }: Operation<unknown, unknown>): boolean {
-    const result = isRecord(output) ? output : {};
-    if (result['err'] === 'ErrMaybe' && this.model.name.startsWith('versioned-kv')) return false;
-    // An invalid input is reported later. Of the built-in models, only transactions can trip on it.
-    const isMalformed =
-      inputOf({ input })['op'] === 'txn' && this.model.validate?.(input, undefined);
-    return !isMalformed && builtInOf(this.model)!.model.isReadOnly?.(input, result) !== true;
   }
 
   /**

@@ -1,6 +1,9 @@
 import { HistoryError } from '../history/history-error.ts';
 import { MAX_LINE_LENGTH, MAX_LINES, tooManyError } from './limits.ts';
 
+/** Matches the lone surrogate that stands for bytes that are not UTF-8. */
+const UNDECODED = /\uDCFF/u;
+
 /** A non-blank line with its one-based number. */
 export interface NumberedLine {
   readonly number: number;
@@ -14,13 +17,18 @@ export type Lines = string | Iterable<string>;
 
 /**
  * Yields the non-blank lines. Accepts LF, CRLF and CR, and a byte order mark.
- * @throws HistoryError if there are too many lines, or a line is too long
+ * @param isSkipped - returns true for a line that the caller ignores, which may have any encoding
+ * @throws HistoryError if there are too many lines, or a line is too long or is not UTF-8
  */
-export function* numberedLines(text: Lines): Generator<NumberedLine, void> {
+export function* numberedLines(
+  text: Lines,
+  isSkipped?: (line: string) => boolean,
+): Generator<NumberedLine, void> {
   let count = 0;
   let number = 1;
   for (const chunk of typeof text === 'string' ? [text] : text) {
     const piece = withLineFeeds(chunk);
+    const mayBeUndecoded = piece.includes('\uDCFF');
     for (let start = number === 1 && hasMark(piece) ? 1 : 0; start < piece.length; number++) {
       const found = piece.indexOf('\n', start);
       const end = found === -1 ? piece.length : found;
@@ -31,6 +39,8 @@ export function* numberedLines(text: Lines): Generator<NumberedLine, void> {
           const problem = `longer than the limit of ${MAX_LINE_LENGTH >> 20} MB`;
           throw new HistoryError(problem, { line: number });
         }
+        if (mayBeUndecoded && UNDECODED.test(line) && isSkipped?.(line) !== true)
+          throw new HistoryError('not UTF-8 text; save the file as UTF-8', { line: number });
         yield { number, text: line, isEnded: found !== -1 };
       }
       start = end + 1;
@@ -39,12 +49,11 @@ export function* numberedLines(text: Lines): Generator<NumberedLine, void> {
 }
 
 /**
- * Checks that a file does not exceed the maximum number of lines or the maximum line length.
- * Parsers that read line by line check this as they go, and all other parsers call this function.
- * @throws HistoryError if there are too many lines, or a line is too long
+ * Makes the checks of {@link numberedLines} for a parser that does not read line by line.
+ * @throws HistoryError if there are too many lines, or a line is too long or is not UTF-8
  */
-export function assertWithinLimits(text: string): void {
-  const lines = numberedLines(text);
+export function assertWithinLimits(text: string, isSkipped?: (line: string) => boolean): void {
+  const lines = numberedLines(text, isSkipped);
   while (lines.next().done !== true);
 }
 

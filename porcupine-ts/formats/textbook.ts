@@ -25,7 +25,7 @@ interface Placed extends WrittenOperation {
  * @throws HistoryError with the line number, if the text is malformed or ambiguous
  */
 export function parseTextbook(text: string): AnnotatedHistory<RegisterInput, RegisterOutput> {
-  assertWithinLimits(text);
+  assertWithinLimits(text, isIgnored);
   const lines = text
     .split('\n')
     .flatMap((each, index) => (isIgnored(each) ? [] : [readLine(each, index + 1)]));

@@ -14,7 +14,8 @@ import {
   outcomeOfFailure,
   outcomeOfPut,
   unclearProblem,
-} from './recorded/outcomes.ts';
+} from '../reading/outcomes.ts';
+import { statusCodeOf } from '../reading/reported-failure.ts';
 import { isNumeric } from './recorded/survey.ts';
 
 /** The fields in which a word may say how a write has ended. */
@@ -39,21 +40,18 @@ export class WriteOutcomes {
   }
 
   /**
-   * Returns a write whose line reports a failure as a failed or a pending operation.
-   * @param mayRefuse - false to make the write pending if the meaning of the failure is uncertain
-   * @throws HistoryError if the failure does not say whether the write took effect
+   * Returns a write whose line reports a failure as a failed or a pending operation. If the meaning
+   * of the failure is uncertain, the write keeps it in its metadata, and the check decides.
    */
-  failedWrite(
-    line: JsonLine,
-    operation: Operation<unknown, unknown>,
-    failure: unknown,
-    mayRefuse: boolean,
-  ): ReadOperation {
-    const text = shown(failure);
-    const outcome = outcomeOfFailure(failure) ?? (mayRefuse ? undefined : 'pending');
-    if (outcome === undefined)
-      throw refusal({ line: line.number, text, isGeneral: isGeneral(line) });
-    this.readings.add(outcome === 'failed' ? `${text} as ${MEANINGS.failed}` : UNANSWERED);
+  failedWrite(operation: Operation<unknown, unknown>, failure: unknown): ReadOperation {
+    const outcome = outcomeOfFailure(failure);
+    if (outcome === undefined) {
+      const metadata = { ...(operation.metadata as object), reportedFailure: failure };
+      return { operation: { ...operation, output: undefined, metadata }, counts: true };
+    }
+    this.readings.add(
+      outcome === 'failed' ? `${shown(failure)} as ${MEANINGS.failed}` : UNANSWERED,
+    );
     const end = outcome === 'failed' ? operation.return : undefined;
     return {
       operation: { ...operation, output: undefined, return: end },
@@ -69,9 +67,9 @@ export class WriteOutcomes {
     const inner = isRecord(output) ? output : { result: result === undefined ? output : undefined };
     for (const name of WORD_FIELDS) {
       const word = [inner[name], fields[name]].find(isUnknownWord);
-      if (word === undefined) continue;
+      if (word === undefined || (name === 'status' && statusCodeOf(word) !== undefined)) continue;
       // An append may return the previous string.
-      if (optionalResult !== undefined && name === 'result' && !isConflict(word)) continue;
+      if (optionalResult !== undefined && name === 'result') continue;
       if ([fields, inner].some((one) => Object.entries(one).some(isTrueSuccess))) return;
       this.words.push({ line: line.number, text: word, isGeneral: isGeneral(line) });
       return;
@@ -98,7 +96,7 @@ export class WriteOutcomes {
     const words = this.words.filter(({ text }) => !written.has(text));
     const { size } = new Set(words.map(({ text }) => text));
     const isUniform = this.words.length === this.writes && (size === 1 || size === words.length);
-    return words.find(({ text }) => isConflict(text)) ?? (isUniform ? undefined : words[0]);
+    return isUniform ? undefined : words[0];
   }
 }
 
@@ -107,10 +105,6 @@ const UNANSWERED = `a write that reports a failure as ${MEANINGS.pending}`;
 function isUnknownWord(value: unknown): value is string {
   if (typeof value !== 'string' || isAcknowledgement(value)) return false;
   return !isNumeric(value) && !isNothing(value) && outcomeOfPut(value) !== 'ok';
-}
-
-function isConflict(word: string): boolean {
-  return /conflict/i.test(word);
 }
 
 function isGeneral(line: JsonLine): boolean {

@@ -1,48 +1,47 @@
 import { withWarnings } from '../check-result.ts';
 import type { Operation } from '../history/operation.ts';
 import type { AnyModel } from '../model/model.ts';
-import {
-  ambiguityOf,
-  secondReadings,
-  unconfirmedWarnings,
-  withoutGuesses,
-} from '../reading/weak-guess.ts';
-import type { LevelResult } from './level-result.ts';
+import { readHistory } from '../reading/read-history.ts';
+import { secondReadings } from '../reading/second-readings.ts';
+import { staleGuess, withoutGuesses } from '../reading/weak-guess.ts';
+import { type LevelResult, withoutLevels } from './level-result.ts';
 
-/** Checks levels, and leaves those unknown that hold only because of a weak guess of the parser. */
+/**
+ * Checks levels, and leaves those unknown whose violation a doubt about the history could hide.
+ * @param isLenient - as for `readHistory`
+ */
 export function underBothReadings<
   H extends readonly Operation<unknown, unknown>[],
   R extends LevelResult,
->(model: AnyModel, history: H, check: (history: H, isSecond: boolean) => R): R {
-  let result = check(withoutGuesses(history), false);
+>(
+  model: AnyModel,
+  history: H,
+  { level, isLenient }: { readonly level: string; readonly isLenient: boolean },
+  check: (history: H) => R,
+): R {
+  let result = check(withoutGuesses(history));
   if (!Object.values(result.verdicts).includes('ok')) return result;
-  for (const reading of secondReadings(model, history)) {
+  const first = readHistory(model, history, isLenient);
+  for (const reading of secondReadings(model, history, first, isLenient)) {
     if (reading.history === undefined) {
-      result = withWarnings(result, unconfirmedWarnings(reading));
+      result = withWarnings(result, reading.warnings);
       continue;
     }
-    const second = check(reading.history, true);
-    const levels = Object.keys(result.verdicts);
-    const lost = levels.filter(
-      (one) => result.verdicts[one] === 'ok' && second.verdicts[one] !== 'ok',
+    const { verdicts, anomalies, reason = result.reason, ambiguity } = check(reading.history as H);
+    const isRefuted = Object.keys(verdicts).some(
+      (one) => result.verdicts[one] === 'ok' && verdicts[one] === 'illegal',
     );
-    if (lost.length === 0) continue;
-    const verdicts = {
-      ...result.verdicts,
-      ...Object.fromEntries(lost.map((one) => [one, 'unknown'])),
-    };
-    const isRefuted = lost.some((one) => second.verdicts[one] === 'illegal');
-    const involved = second.anomalies[0]?.operations ?? [];
     const cause = isRefuted
-      ? { reason: 'ambiguous', ambiguity: ambiguityOf(reading, involved) }
-      : { reason: second.reason ?? result.reason };
-    result = {
-      ...result,
-      ...(result.verdict !== 'unknown' && cause),
-      verdict: result.verdict === 'ok' && second.verdict !== 'ok' ? 'unknown' : result.verdict,
-      level: levels.find((one) => verdicts[one] === 'ok') ?? 'unknown',
-      verdicts,
-    };
+      ? {
+          reason: 'ambiguous' as const,
+          ambiguity: reading.describe(anomalies[0]?.operations ?? []),
+        }
+      : { reason, ...(ambiguity && { ambiguity }) };
+    result = withoutLevels(result, level, (one) => verdicts[one] !== 'ok', cause);
   }
-  return result;
+  const ambiguity = first.gap ?? staleGuess(history);
+  if (ambiguity === undefined)
+    return first.isVacuous && result.verdict === 'ok' ? { ...result, isVacuous: true } : result;
+  const reason = first.gap === undefined ? 'ambiguous' : 'unreadable';
+  return withoutLevels(result, level, () => true, { reason, ambiguity });
 }

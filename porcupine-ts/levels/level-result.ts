@@ -2,8 +2,8 @@ import { type CheckOptions, interruptionOf } from '../check-options.ts';
 import type { CheckVerdict, UnknownReason } from '../check-result.ts';
 import { StepBudget } from '../order/budget.ts';
 import { Edge } from '../order/graph.ts';
-import { isUnreadable, type UncheckedResults } from '../reading/unchecked.ts';
-import type { Ambiguity } from '../reading/weak-guess.ts';
+import type { UncheckedResults } from '../reading/unchecked.ts';
+import type { Ambiguity } from '../reading/doubt.ts';
 
 /** One reason why an operation must come before another. Both are indices into the history. */
 export interface Dependency {
@@ -84,11 +84,13 @@ export interface LevelResult<Level extends string = string> {
    * level depends on real time, but the history does not say when its transactions were called.
    */
   readonly reason?: UnknownReason | 'duplicates' | 'untimed' | undefined;
-  /** The line of the history's file on whose meaning a level depends, if there is one. */
+  /** The doubt that leaves a level unknown, and its remedy, if there is one. */
   readonly ambiguity?: Ambiguity;
   /** The results that the verdicts do not cover. Absent if every needed result was checked. */
   readonly unchecked?: UncheckedResults;
-  /** Doubts about the model or the history that the reader should see. Absent if there are none. */
+  /** True if no operation could have contradicted the model. Otherwise it is absent. */
+  readonly isVacuous?: true;
+  /** Warnings about the model or the history that the user should see. Absent if there are none. */
   readonly warnings?: readonly string[];
   /** Number of search steps. */
   readonly steps: number;
@@ -183,11 +185,6 @@ export class LevelVerdicts<Level extends string> {
     unchecked: UncheckedResults | undefined,
   ): LevelResult<Level> {
     const { levels, verdicts } = this;
-    for (const level of isUnreadable(unchecked) ? verdicts.keys() : []) {
-      if (verdicts.get(level) === 'illegal') continue;
-      verdicts.set(level, 'unknown');
-      this.reasons.set(level, 'unreadable');
-    }
     const examined = levels.filter((level) => verdicts.has(level));
     const isNone = verdicts.get(levels.at(-1)!) === 'illegal';
     const undecided = [...this.reasons.keys()].filter((level) => !this.isDecided(level));
@@ -206,6 +203,32 @@ export class LevelVerdicts<Level extends string> {
       ...(unchecked && { unchecked }),
     };
   }
+}
+
+/**
+ * Makes some levels unknown that were found to hold.
+ * @param cause - replaces the result's own, unless that explains the requested level
+ */
+export function withoutLevels<R extends LevelResult>(
+  result: R,
+  requested: string,
+  isLost: (level: string) => boolean,
+  cause: Pick<LevelResult, 'reason' | 'ambiguity'>,
+): R {
+  const levels = Object.keys(result.verdicts);
+  const lost = levels.filter((one) => result.verdicts[one] === 'ok' && isLost(one));
+  if (lost.length === 0) return result;
+  const verdicts = {
+    ...result.verdicts,
+    ...Object.fromEntries(lost.map((one) => [one, 'unknown'])),
+  };
+  return {
+    ...result,
+    ...(result.verdict !== 'unknown' && cause),
+    verdict: verdicts[requested] ?? 'unknown',
+    level: levels.find((one) => verdicts[one] === 'ok') ?? 'unknown',
+    verdicts,
+  };
 }
 
 /** Throws a RangeError unless `level` is one of `levels`. */

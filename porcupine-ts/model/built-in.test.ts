@@ -49,15 +49,24 @@ test('a copy of the log can still compare its states, which share their storage'
 type Fields = { readonly op?: string; readonly value?: unknown };
 const stale = inSequence([{ op: 'write', value: 'a' }, {}], [read, { value: 'b' }]);
 
-test.each([[false], [undefined], [null], ['ILLEGAL'], [[false, 'a']], [{ ok: false }]])(
-  'a step that rejects with %j is reported',
+const rejecting = (rejection: unknown): AnyModel[] =>
+  ['', null, undefined].map((initial) => ({
+    name: 'own',
+    init: () => initial,
+    step: (state: unknown, { op, value }: Fields, output?: Fields): unknown =>
+      op === 'write' ? value : output?.value === state ? state : rejection,
+  }));
+
+test.each([false, undefined, null])('a step that rejects with %j is an error', (rejection) => {
+  for (const model of rejecting(rejection))
+    expect(() => checkOperations(model, stale)).toThrow('return ILLEGAL');
+});
+
+test.each([['ILLEGAL'], [[false, 'a']], [{ ok: false }]])(
+  'a step that seems to reject with %j gets a warning',
   (rejection) => {
-    const step = (state: unknown, { op, value }: Fields, output?: Fields): unknown =>
-      op === 'write' ? value : output?.value === state ? state : rejection;
-    for (const initial of ['', null, undefined]) {
-      const model: AnyModel = { name: 'own', init: () => initial, step };
+    for (const model of rejecting(rejection))
       expect(checkOperations(model, stale).warnings?.join()).toContain('return ILLEGAL');
-    }
   },
 );
 
@@ -72,7 +81,7 @@ test.each([undefined, null])('a rejection with %s is told from writes of that va
   const check = (value: string) =>
     checkOperations(model, inSequence(...writes, [{ ...read, value: empty }, { value }]));
   expect(check('a').warnings).toBeUndefined();
-  expect(check('b').warnings).toHaveLength(1);
+  expect(() => check('b')).toThrow('return ILLEGAL');
 });
 
 test('a nondeterministic step that rejects with false is reported', () => {

@@ -76,11 +76,11 @@ describe('an online check of a register', () => {
     expect(checker.verdict).toBe('illegal');
   });
 
-  test('accepts an unknown result in any state', () => {
+  test('has no verdict if a read lacks its result', () => {
     const checker = new OnlineChecker(registerModel);
     checker.call(1, 1, read);
     checker.return(1, undefined);
-    expect(checker.finish().verdict).toBe('ok');
+    expect(checker.finish()).toMatchObject({ verdict: 'unknown', reason: 'unreadable' });
   });
 });
 

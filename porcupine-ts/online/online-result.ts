@@ -6,7 +6,7 @@ import type { OperationId } from '../model/online-operation.ts';
  *
  * - `ok so far`: no violation is certain yet.
  * - `illegal`: there is a violation, and no later event can undo it.
- * - `unknown`: a limit was reached, so a violation may have been missed.
+ * - `unknown`: a limit or a doubt about the history may have hidden a violation.
  */
 export type OnlineVerdict = 'ok so far' | 'illegal' | 'unknown';
 

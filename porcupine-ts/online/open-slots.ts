@@ -1,5 +1,6 @@
 import { contentKeyIfAny } from '../model/content-key.ts';
 import type { OnlineOperation } from '../model/online-operation.ts';
+import { hasNoEffect } from '../reading/doubt.ts';
 
 const NO_SLOT = -1;
 
@@ -97,7 +98,8 @@ export class OpenSlots<I, O> {
       const operation = this.operations[slot]!;
       this.twin[slot] = NO_SLOT;
       this.readOnly[slot] = this.isReadOnly(operation) ? 1 : 0;
-      if (operation.return === undefined) this.setOptional(slot, operation.input);
+      if (hasNoEffect(operation)) this.release(slot);
+      else if (operation.return === undefined) this.setOptional(slot, operation.input);
     }
     this.fresh = [];
   }

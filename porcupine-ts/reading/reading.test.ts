@@ -27,9 +27,9 @@ test.each<[model: string, what: string, Call[], verdict: string, unchecked?: num
   ['append', 'a wrong bare value', [putA, appendB, call('get', 'abb')], 'illegal'],
   ['append', 'null before a write', [call('get', null), putA], 'ok'],
   ['append', 'null after a write', [putA, call('get', null)], 'illegal'],
-  ['append', 'one marker', [putA, call('get', 'aborted'), call('get', 'a')], 'ok', 1],
+  ['append', 'one marker', [putA, call('get', 'aborted'), call('get', 'a')], 'unknown', 1],
   ['append', 'only unknown forms', [putA, call('get', { val: 'a' })], 'unknown', 1],
-  ['append', 'only missing results', [putA, call('get'), call('get', {})], 'ok', 2],
+  ['append', 'only missing results', [putA, call('get'), call('get', {})], 'unknown', 2],
   ['register', 'an unknown form', [writeA, call('read', { val: 'a' })], 'illegal'],
   ['register', 'get for read', [writeA, call('get', 'a')], 'ok'],
   ['register', 'a wrong get', [writeA, call('get', null)], 'illegal'],
@@ -52,11 +52,12 @@ test.each<[model: string, what: string, Call[], verdict: string, unchecked?: num
     'append',
     'only a previous value to check',
     [[appendB[0], { value: '' }], call('get', 7)],
-    'ok',
+    'unknown',
     1,
   ],
   ['mutex', 'two holders', [call('acquire'), call('acquire')], 'illegal'],
-  ['mutex', 'a timeout', [call('acquire'), call('acquire'), call('acquire', true)], 'ok', 2],
+  ['mutex', 'a possible timeout', [call('acquire'), call('acquire', true)], 'unknown'],
+  ['mutex', 'a refusal', [call('acquire', true), call('acquire', false)], 'ok'],
 ])('%s with %s', (...[name, , calls, verdict, unchecked]) => {
   const [model, history] = [models[name]!, inSequence(...calls)];
   for (const algorithm of ['auto', 'search'] as const) {
@@ -160,7 +161,6 @@ describe('a file', () => {
     const output = { [name]: 'ErrVersion' };
     expect(parse('versioned-kv', 'put', output).outputs).toEqual([{ err: 'ErrVersion' }]);
     expect(parse('versioned-kv', 'put', output).warnings).toEqual([]);
-    expect(() => parse('register', 'write', output)).toThrow(/^line 1: .*ErrVersion/);
   });
 
   test('gets a warning for a put with another result', () => {

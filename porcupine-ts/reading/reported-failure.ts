@@ -1,25 +1,23 @@
-// Detects that an operation reports a failure for which its model has no result. The report does
-// not say whether the operation took effect, so only ErrMaybe changes how a history is checked.
+// Detects that an operation reports a failure for which its model has no result.
 
+import { builtInOf } from '../model/built-in.ts';
+import type { AnyModel } from '../model/model.ts';
 import { isRecord } from '../model/shape.ts';
 import { isAcknowledgement } from './acknowledgement.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
 const ERROR_FIELD = /^(err|error|exception|failed|aborted|timed_?out)$/i;
+const TIMEOUT_FLAG = /^timed_?out$/i;
 const STATUS_FIELD = /^(ok|success|acquired|granted|applied|committed|status|result|type|code)$/i;
 const FAILURE_WORD =
-  /^(info|pending|unknown)$|^err|error|fail|timed?.?out|reject|refus|abort|denied|unavail|.leader/i;
+  /^(info|pending|unknown)$|^err|error|fail|timed?.?out|reject|refus|abort|denied|unavail|.leader|conflict/i;
+const HTTP_CODE = /^[1-5]\d\d\b/;
 
 /** Says how a file records the two meanings that a failure can have. */
 export const FILE_ADVICE: string =
   'If it had no effect, remove the line, or write a general operation with the status "failed". ' +
   'If its outcome is unknown, leave out its return and output, or use the status "pending"';
-
-/** Says how a program records the two meanings that a failure can have. */
-export const CODE_ADVICE: string =
-  'If it had no effect, leave it out (NO_EFFECT in a scenario). ' +
-  'If its outcome is unknown, leave out its return and output (NO_ANSWER)';
 
 /**
  * Returns the part of a result that reports a failure, or undefined if there is none.
@@ -33,15 +31,30 @@ export function failureIn(output: unknown, used: Fields): unknown {
     const value = output[name];
     // For a read, ErrNoKey repeats what its empty value says.
     if (value === 'ErrNoKey' && 'value' in used && !output['value']) continue;
-    const isFailure = ERROR_FIELD.test(name)
-      ? Boolean(value) && (value === true || !isAcknowledgement(value))
-      : (STATUS_FIELD.test(name) && isFailureStatus(value)) ||
-        (name === 'status' &&
-          (typeof value === 'number' || typeof value === 'string') &&
-          Number(value) >= 400);
-    if (isFailure) return { [name]: value };
+    // An explicit status wins over a flag, which may be a setting.
+    if (TIMEOUT_FLAG.test(name) && isStatedSuccess(output)) continue;
+    const code = name === 'status' ? statusCodeOf(value) : undefined;
+    if (code === undefined ? reportsFailure(name, value) : code >= 400)
+      return { [name]: code ?? value };
   }
   return undefined;
+}
+
+/** Returns the number of a status such as 201 or "201 Created". */
+export function statusCodeOf(status: unknown): number | undefined {
+  if (typeof status === 'number') return status;
+  const digits = typeof status === 'string' && (/^\d+$/.exec(status) ?? HTTP_CODE.exec(status));
+  return digits ? Number(digits[0]) : undefined;
+}
+
+function isStatedSuccess({ status, outcome }: Fields): boolean {
+  return Boolean(status ?? outcome) && isAcknowledgement(status ?? outcome);
+}
+
+function reportsFailure(name: string, value: unknown): boolean {
+  return ERROR_FIELD.test(name)
+    ? Boolean(value) && (value === true || !isAcknowledgement(value))
+    : STATUS_FIELD.test(name) && isFailureStatus(value);
 }
 
 function isFailureStatus(value: unknown): boolean {
@@ -51,4 +64,13 @@ function isFailureStatus(value: unknown): boolean {
 /** Returns the error code or flag in a result of {@link failureIn}. */
 export function codeOf(failure: unknown): unknown {
   return isRecord(failure) ? Object.values(failure)[0] : failure;
+}
+
+/** Returns false if a built-in model takes an operation as a read, or as rejected or uncertain. */
+export function mayHaveWritten(model: AnyModel, input: unknown, output: unknown): boolean {
+  const result = isRecord(output) ? output : {};
+  if (result['err'] === 'ErrMaybe' && model.name.startsWith('versioned-kv')) return false;
+  // An invalid input is reported later. Of the built-in models, only transactions can trip on it.
+  const isMalformed = (input as Fields)['op'] === 'txn' && model.validate?.(input, undefined);
+  return !isMalformed && builtInOf(model)!.model.isReadOnly?.(input, result) !== true;
 }

@@ -1,14 +1,17 @@
 // Looks for signs that a custom `step` accepts what it means to reject. It may return false in the
 // way of another library, or look for a result in the wrong place. Correct models can behave alike,
-// so the signs lead only to warnings.
+// so a sign that is not certain leads only to a warning.
 
 import type { Operation } from '../history/operation.ts';
 import { builtInOf } from '../model/built-in.ts';
 import { shown } from '../model/excerpt.ts';
+import { ModelError } from '../model/model-error.ts';
 import { type AnyModel, ILLEGAL } from '../model/model.ts';
-import { isObject } from '../model/same-value.ts';
+import type { OnlineOperation } from '../model/online-operation.ts';
+import { isObject, isSameValue } from '../model/same-value.ts';
 import { isRecord } from '../model/shape.ts';
 import { isAcknowledgement, STATUS_FIELD } from './acknowledgement.ts';
+import { type Ambiguity, ambiguityAt, unreadMessage } from './doubt.ts';
 
 type AnyOperation = Operation<unknown, unknown>;
 
@@ -42,6 +45,8 @@ export class StepProbe {
   private suspect: string | undefined;
   private rejection: string | undefined;
   private unread: string | undefined;
+  /** The first completed read without a result, although `step` checks results of its kind. */
+  private resultless: AnyOperation | undefined;
 
   /** Returns undefined for a built-in model. */
   static of(model: AnyModel): StepProbe | undefined {
@@ -61,14 +66,35 @@ export class StepProbe {
     );
   }
 
-  /** Takes note of a step from `before` to `after`. */
+  /**
+   * Describes the first completed read that lacks its result, if there is one.
+   * @param history - the checked operations. Default: each operation has its own `index`
+   */
+  gap(history?: readonly AnyOperation[]): Ambiguity | undefined {
+    const { resultless: read } = this;
+    if (read === undefined) return undefined;
+    const index = history?.indexOf(read) ?? (read as OnlineOperation<unknown, unknown>).index;
+    const unread = { index, input: read.input, output: undefined, expected: 'a result' };
+    return ambiguityAt(index, read, unreadMessage(read, unread));
+  }
+
+  /**
+   * Takes note of a step from `before` to `after`.
+   * @throws ModelError if `step` has certainly rejected the result without `ILLEGAL`
+   */
   observe(before: unknown, operation: AnyOperation, after: unknown): void {
     const { input, output } = operation;
     if (isObject(after)) this.rejection ??= doubtfulStates.get(after);
-    if (looksLikeRejection(after) && this.isSampled(input, after === before ? 'same' : 'new'))
+    const isSuspect = looksLikeRejection(after) || isBareRejection(after);
+    if (isSuspect && this.isSampled(input, after === before ? 'same' : 'new')) {
+      this.assertNoRejection(before, operation, after);
       this.examineRejection(before, operation, after);
+    }
     if (operation.return === undefined || !this.isSampled(input, typeof output)) return;
-    if (this.unread !== undefined || !this.isUnread(before, operation)) return;
+    const isResultless = output === undefined && isSameValue(after, before);
+    if ((isResultless ? this.resultless : this.unread) !== undefined) return;
+    if (!this.isUnread(before, operation)) return;
+    if (isResultless) return void (this.resultless = operation);
     this.unread =
       `${shown(input)} returned ${shown(output)}, which step seems to accept unchecked. ` +
       'Record the result in the form that step reads';
@@ -80,6 +106,37 @@ export class StepProbe {
     if (samples.size < MAX_SAMPLES && !samples.has(op)) samples.set(op, {});
     const counts = samples.get(op);
     return counts !== undefined && (counts[kind] = (counts[kind] ?? 0) + 1) <= MAX_SAMPLES;
+  }
+
+  /**
+   * Throws if `step` returns false, null or nothing for this result and for impossible ones, but a
+   * state for another result.
+   */
+  private assertNoRejection(
+    before: unknown,
+    { input, output }: AnyOperation,
+    after: unknown,
+  ): void {
+    if (!isBareRejection(after) || output === undefined) return;
+    const stepWith = (value: unknown): unknown => this.step(before, input, filled(output, value));
+    if (!IMPOSSIBLE.map(stepWith).every((one) => isBareRejection(one) && one !== before)) return;
+    // If the value is also a real state, the operation may reach it unless its result says that it
+    // has failed. Only a result that repeats the state then shows that `step` compares the two.
+    const mayBeState = after === this.model.init() || partsOf(input).includes(after);
+    const guesses = mayBeState
+      ? []
+      : [true, false, ...partsOf(this.step(before, input, undefined))];
+    const isRight = (value: unknown): boolean => {
+      const next = stepWith(value);
+      return isAccepted(next) && !isBareRejection(next) && (!mayBeState || Boolean(value));
+    };
+    if (![...partsOf(before).slice(0, MAX_FIELDS), ...guesses.slice(0, MAX_FIELDS)].some(isRight))
+      return;
+    const problem = isObject(after)
+      ? doubtfulStates.get(after)!
+      : `step returned ${shown(after)} for ${shown(input)} with the result ${shown(output)}, but ` +
+        'a state for another result. To reject a result, return ILLEGAL';
+    throw new ModelError(this.model.name, problem);
   }
 
   private examineRejection(before: unknown, { input, output }: AnyOperation, after: unknown): void {
@@ -162,6 +219,12 @@ function filled(output: unknown, value: unknown): unknown {
   const fill = (field: unknown): unknown => (Array.isArray(field) ? [value].flat() : value);
   if (!isRecord(output)) return fill(output);
   return Object.fromEntries(Object.entries(output).map(([name, field]) => [name, fill(field)]));
+}
+
+/** Returns true for false, null and undefined, and for a state of `toModel` that has only one. */
+function isBareRejection(after: unknown): boolean {
+  if (!isObject(after)) return after === false || after === null || after === undefined;
+  return doubtfulStates.has(after) && (after as unknown[]).every(isBareRejection);
 }
 
 function isAccepted(after: unknown): boolean {

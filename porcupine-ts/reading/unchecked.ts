@@ -25,27 +25,8 @@ export interface UncheckedResults {
   readonly first: UnreadResult;
 }
 
-/** Says how much of a history a check can cover. */
-export interface Coverage {
-  /** The number of completed operations that could have contradicted the model. */
-  readonly checked: number;
-  /** The first completed read that has no result and reports no failure. */
-  readonly unread: UnreadResult | undefined;
-  /** The index of the first completed operation without a key, if others have one. */
-  readonly keyless: number | undefined;
-}
-
 /** The `kind` of a violation that consists of one result whose form the model rejects. */
 export const MALFORMED = 'a malformed result';
-
-/**
- * Returns true if the history has results, but the model could read none of them. Results that are
- * all missing do not count, because the calls may have timed out.
- */
-export function isUnreadable(unchecked: UncheckedResults | undefined): boolean {
-  if (unchecked === undefined) return false;
-  return unchecked.count === unchecked.needed && unchecked.missing < unchecked.count;
-}
 
 /** Returns the reason for a violation of the kind {@link MALFORMED}. */
 export function describeMalformed(clientId: string | number, result: UnreadResult): string {

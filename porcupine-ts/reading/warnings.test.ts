@@ -8,6 +8,7 @@ import {
   models,
   OnlineChecker,
   parseAnnotatedHistory,
+  toModel,
 } from '../index.ts';
 import { done, inSequence } from '../testing/build-history.ts';
 
@@ -36,7 +37,6 @@ describe('a custom step', () => {
   test.each<[unknown, number]>([
     [{ value: 1 }, 0],
     [2, 1],
-    [undefined, 1],
     [{ val: 2 }, 1],
   ])('with the result %j has %i warnings', (output, count) => {
     const base = models['cas-register']!;
@@ -44,18 +44,43 @@ describe('a custom step', () => {
     expect(outcomeOf(model, [write, {}], [read, output])).toEqual(['ok', count]);
   });
 
-  test.each([undefined, null, { ok: false }])(
-    'may reject with ILLEGAL and with %j',
-    (rejection) => {
-      const step = (count: number, input: object, output: unknown): unknown => {
-        if (input !== write) return ILLEGAL;
-        return output === undefined || output === count + 1 ? count + 1 : rejection;
-      };
-      const model: AnyModel = { name: 'tickets', init: () => 0, step };
-      expect(outcomeOf(model, [write, 1], [write, 2])).toEqual(['ok', 0]);
-      expect(outcomeOf(model, [write, 1], [write, 1])).toEqual(['ok', 1]);
+  const tickets = (rejection: unknown): AnyModel => ({
+    name: 'tickets',
+    init: () => 0,
+    step(count, input, output) {
+      if (input !== write) return ILLEGAL;
+      const next = Number(count) + 1;
+      return output === undefined || output === next ? next : rejection;
     },
-  );
+  });
+
+  test.each([undefined, null, false])('must not reject with %j', (rejection) => {
+    expect(outcomeOf(tickets(rejection), [write, 1], [write, 2])).toEqual(['ok', 0]);
+    expect(() => outcomeOf(tickets(rejection), [write, 1], [write, 1])).toThrow('return ILLEGAL');
+  });
+
+  test('gets a warning if it seems to reject with an object', () => {
+    expect(outcomeOf(tickets({ ok: false }), [write, 1], [write, 1])).toEqual(['ok', 1]);
+  });
+
+  test('of a nondeterministic model must not reject with false', () => {
+    const step = (state: unknown, _: unknown, output: unknown) => output === state && [state];
+    const model = toModel({ name: 'cell', init: () => [1], step: step as never }) as AnyModel;
+    expect(outcomeOf(model, [read, 1])).toEqual(['ok', 0]);
+    expect(() => outcomeOf(model, [read, 2])).toThrow('Return a list');
+  });
+
+  test.each<[string, (state: unknown, output: unknown) => unknown, unknown]>([
+    ['only a success clears', (state, ok) => (ok ? null : state), true],
+    ['all but a refusal clears', (state, ok) => (ok === false ? state : null), true],
+    ['all but one word clears', (state, word) => (word === 'busy' ? state : null), 'done'],
+    ['every result clears', () => null, 'held'],
+  ])('may have null as a state that %s', (_, release, output) => {
+    const step = (state: unknown, input: object, result: unknown): unknown =>
+      input === write ? 'held' : release(state, result);
+    const model: AnyModel = { name: 'lock', init: () => null, step };
+    expect(outcomeOf(model, [write, {}], [read, output])[0]).toBe('ok');
+  });
 
   test.each<[(holder: unknown) => unknown]>([
     [(holder) => [false, holder]],
@@ -107,10 +132,13 @@ describe('an operation without the key that the others have', () => {
     partitionKey: (input) => String((input as { key?: string }).key),
   };
 
-  test.each([register, custom])('gets a warning', (model) => {
+  test.each([
+    [register, 'unknown', 0],
+    [custom, 'ok', 1],
+  ])('is a gap only for a built-in model (%#)', (model, ...outcome) => {
     const stale = (first: object, second: object): [string, number] =>
       outcomeOf(model, [{ ...write, ...first }, {}], [{ ...read, ...second }, { value: null }]);
-    expect(stale({ key: 'x' }, {})).toEqual(['ok', 1]);
+    expect(stale({ key: 'x' }, {})).toEqual(outcome);
     expect(stale({ key: 'x' }, { key: '' })).toEqual(['ok', 0]);
     expect(stale({}, {})).toEqual(['illegal', 0]);
   });
@@ -118,7 +146,10 @@ describe('an operation without the key that the others have', () => {
   test('is named by its line', () => {
     const text = file({ ...write, key: 'x', output: {} }, { ...read, output: { value: null } });
     const { history } = parseAnnotatedHistory(text, 'jsonl', register);
-    expect(checkOperations(register, history).warnings?.join()).toMatch(/^line 2: .* has no key/);
+    expect(checkOperations(register, history).ambiguity).toMatchObject({
+      line: 2,
+      message: /no key/,
+    });
   });
 
   test.each([
@@ -134,16 +165,17 @@ describe('an operation without the key that the others have', () => {
 });
 
 describe('a reported failure', () => {
-  test.each([false, 'timeout', { ok: false }, { Err: 'ErrWrongLeader' }, { status: 503 }])(
-    '%j gets a warning with either verdict',
+  test.each([false, { ok: false }, { Err: 'ErrWrongLeader' }, { status: 503 }])(
+    '%j passes only if the write had no effect',
     (output) => {
-      expect(outcomeOf(register, [write, output], [read, 1])).toEqual(['ok', 1]);
-      expect(outcomeOf(register, [write, output], [read, null])).toEqual(['illegal', 1]);
+      expect(outcomeOf(register, [write, output], [read, 1])).toEqual(['unknown', 0]);
+      expect(outcomeOf(register, [write, output], [read, null])).toEqual(['ok', 0]);
     },
   );
 
-  test.each([1, null])('is pending if it is ErrMaybe, so %j may be read', (value) => {
-    expect(outcomeOf(register, [write, { err: 'ErrMaybe' }], [read, value])).toEqual(['ok', 0]);
+  test.each(['timeout', { err: 'ErrMaybe' }])('%j makes the write pending', (output) => {
+    for (const value of [1, null])
+      expect(outcomeOf(register, [write, output], [read, value])).toEqual(['ok', 0]);
   });
 
   test('is neither the result of a cas, nor a value that was read', () => {
@@ -175,20 +207,20 @@ describe('with tied timestamps, a client that misses its own write', () => {
     done(1, 5, 9, read, { value }),
   ];
 
-  test('is linearizable with a warning, but satisfies no weaker level', () => {
-    expect(checkOperations(register, stale(0)).warnings?.join()).toContain('swap');
+  test('is not shown to be linearizable, and satisfies no weaker level', () => {
+    expect(checkOperations(register, stale(0)).ambiguity).toMatchObject({ index: 1 });
     expect(checkConsistency(register, stale(0)).verdicts).toMatchObject({
-      linearizable: 'ok',
+      linearizable: 'unknown',
       sequential: 'illegal',
       causal: 'illegal',
     });
-    expect(checkConsistency(register, stale(0, 1)).warnings).toBeUndefined();
+    expect(checkConsistency(register, stale(0, 1)).verdict).toBe('ok');
   });
 
-  test('gets only a warning if its calls have the same time', () => {
+  test('is only a doubt if its calls have the same time', () => {
     expect(checkConsistency(register, stale(5), { level: 'causal' })).toMatchObject({
-      verdict: 'ok',
-      warnings: [expect.stringContaining('not causal if')],
+      verdict: 'unknown',
+      ambiguity: { message: expect.stringContaining('finer clock') },
     });
   });
 

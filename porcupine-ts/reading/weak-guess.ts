@@ -3,18 +3,10 @@
 // readings. The parser attaches its guesses to the operations, where every check finds them.
 
 import type { Operation } from '../history/operation.ts';
-import type { AnyModel } from '../model/model.ts';
+import type { Ambiguity } from './doubt.ts';
 
 type AnyOperation = Operation<unknown, unknown>;
 type History = readonly AnyOperation[];
-
-/** A line of a history file with two possible meanings, of which only one lets the check pass. */
-export interface Ambiguity {
-  /** The one-based number of the line. */
-  readonly line: number;
-  /** Names both readings, and says how to write each so that it is certain. */
-  readonly message: string;
-}
 
 /** A way in which the parser has read some lines, although they may mean something else. */
 export interface WeakGuess {
@@ -24,13 +16,15 @@ export interface WeakGuess {
   /** A sentence that says how to write each reading. */
   readonly remedy: string;
   /** Returns a history under the second reading, or undefined if that makes the file malformed. */
-  reread(history: History, model: AnyModel): History | undefined;
+  reread(history: History): History | undefined;
+  /** True if the caller has replaced inputs or outputs, so that no second reading can be built. */
+  readonly isStale?: boolean;
 }
 
 /** A history without some of its guesses. */
-export interface SecondReading<H> {
+export interface Rereading<H> {
   readonly guesses: readonly WeakGuess[];
-  /** Undefined if the file is malformed under this reading, or the caller has converted it. */
+  /** Undefined if the file is malformed under this reading, which is therefore impossible. */
   readonly history: H | undefined;
 }
 
@@ -73,11 +67,11 @@ export function inEveryReading<H extends History, R extends H>(
 ): R {
   const changed = new Map<WeakGuess, WeakGuess>();
   for (const guess of guessesOf(history)) {
-    const reread: WeakGuess['reread'] = (given, model) => {
-      const second = isStale(guess, history) ? undefined : guess.reread(given, model);
+    const reread: WeakGuess['reread'] = (given) => {
+      const second = guess.reread(given);
       return second && change(second as H);
     };
-    changed.set(guess, { ...guess, reread });
+    changed.set(guess, { ...guess, reread, isStale: isStale(guess, history) });
   }
   if (changed.size === 0) return change(history);
   const guessesFor = (one: AnyOperation): WeakGuess[] =>
@@ -86,18 +80,22 @@ export function inEveryReading<H extends History, R extends H>(
 }
 
 /** Yields a history without each of its guesses, and then without all of them. */
-export function* secondReadings<H extends History>(
-  model: AnyModel,
-  history: H,
-): Generator<SecondReading<H>, void> {
-  const all = guessesOf(history);
+export function* rereadings<H extends History>(history: H): Generator<Rereading<H>, void> {
+  const all = guessesOf(history).filter((one) => !isStale(one, history));
   for (const guesses of [...all.map((one) => [one]), ...(all.length > 1 ? [all] : [])]) {
     let second: History | undefined = history;
-    for (const guess of guesses)
-      second &&= isStale(guess, history) ? undefined : guess.reread(second, model);
+    for (const guess of guesses) second &&= guess.reread(second);
     if (second !== undefined || guesses.length === 1)
       yield { guesses, history: second && withoutGuesses(second as H) };
   }
+}
+
+/** Describes the first guess whose second reading is lost, because the caller has converted it. */
+export function staleGuess(history: History): Ambiguity | undefined {
+  const guess = guessesOf(history).find((one) => isStale(one, history));
+  if (guess === undefined) return undefined;
+  const cause = 'Only the first reading could be checked, because the operations were converted';
+  return { line: first(guess.lines), message: `${guess.readings}. ${cause}. ${guess.remedy}` };
 }
 
 /**
@@ -105,7 +103,7 @@ export function* secondReadings<H extends History>(
  * @param involved - the indices of the operations that contradict each other under that reading
  */
 export function ambiguityOf(
-  { guesses, history = [] }: SecondReading<History>,
+  { guesses, history = [] }: Rereading<History>,
   involved: readonly number[],
 ): Ambiguity {
   const suspects = involved.flatMap(
@@ -121,8 +119,8 @@ export function ambiguityOf(
   return { line: places[0]!, message: texts.join('. ') };
 }
 
-/** Returns the warnings about a second reading that could not be checked. */
-export function unconfirmedWarnings({ guesses }: SecondReading<History>): string[] {
+/** Returns the warnings about a second reading under which the file is malformed. */
+export function unconfirmedWarnings({ guesses }: Rereading<History>): string[] {
   return guesses.map(
     ({ lines, readings, remedy }) =>
       `line ${first(lines)}: ${readings}. Only the first reading could be checked. ${remedy}`,
@@ -142,6 +140,7 @@ function guessesIn({ metadata }: AnyOperation): readonly WeakGuess[] {
  * model. A second reading would put the file's unconverted operations among the converted ones.
  */
 function isStale(guess: WeakGuess, history: History): boolean {
+  if (guess.isStale === true) return true;
   return history.some(({ input, output, metadata }) => {
     const mark = (metadata as Metadata)?.[GUESSES];
     return mark?.guesses.includes(guess) && (mark.input !== input || mark.output !== output);

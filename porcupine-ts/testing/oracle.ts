@@ -1,3 +1,4 @@
+import type { CheckResult, CheckVerdict } from '../check-result.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
 import type { Operation } from '../history/operation.ts';
 
@@ -10,6 +11,14 @@ export function isLinearizable<S, I, O>(
   history: readonly Operation<I, O>[],
 ): boolean {
   return extend(model, new Map(), history);
+}
+
+/** Returns the verdict of a check's algorithms, before a doubt has withdrawn a pass. */
+export function verdictOfOrders({
+  verdict,
+  ambiguity,
+}: Pick<CheckResult<unknown, unknown>, 'verdict' | 'ambiguity'>): CheckVerdict {
+  return ambiguity === undefined ? verdict : 'ok';
 }
 
 function extend<S, I, O>(

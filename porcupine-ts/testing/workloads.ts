@@ -150,9 +150,9 @@ export function casRegister(
       if (kind === 1) return { op: 'write', value: text(random, variety) };
       return { op: 'cas', from: text(random, variety), to: text(random, variety) };
     },
-    answer: (random, state, input) => {
+    answer: (_, state, input) => {
       if (input.op === 'cas') return { ok: input.from === state };
-      return input.op === 'read' && random.chance(90) ? { value: state } : {};
+      return input.op === 'read' ? { value: state } : {};
     },
     guess: (random, input) => {
       if (input.op === 'cas') return { ok: random.chance(50) };

@@ -23,10 +23,14 @@ const SEEDS = 2;
 const VERDICTS = { ok: 'pass', illegal: 'violation', unknown: 'unknown' };
 
 /**
- * The layouts whose valid files may be undecided, because `"pending": 1` may be a counter, and an
- * omitted value may be a lost result.
+ * The layouts whose valid files may be undecided, because `"pending": 1` may be a counter, an
+ * omitted value may be a lost result, and a write may take effect despite "connection refused".
  */
-const AMBIGUOUS = new Set(['a flag as a number', 'omitted empty values']);
+const AMBIGUOUS = new Set([
+  'a flag as a number',
+  'omitted empty values',
+  'an error for an absent key',
+]);
 
 /** Checks a file as the command and its page do, and compares the library and the matchers. */
 function check(text: string): { verdict: string; isWarned: boolean } {
@@ -37,21 +41,19 @@ function check(text: string): { verdict: string; isWarned: boolean } {
     failed = [],
     warnings = [],
   } = readHistoryFile(openRecorded(text), reading);
-  const { verdict, gap } = checkHistory({
+  const { verdict } = checkHistory({
     model,
     history,
     failed,
     algorithm: 'auto',
     limits: () => ({}),
   });
-  // The library reports a read without a result in `unchecked`, and not in its verdict.
-  const ofLibrary = gap === undefined ? verdict : 'pass';
   const parsed = parseHistory(text, 'jsonl', registerModel);
   expect(VERDICTS[checkOperations(registerModel, parsed).verdict], `the file\n${text}`).toBe(
-    ofLibrary,
+    verdict,
   );
   const { isLinearizable, isInconclusive = false } = judgeHistory(parsed, registerModel);
-  expect([isLinearizable, isInconclusive]).toEqual([ofLibrary === 'pass', ofLibrary === 'unknown']);
+  expect([isLinearizable, isInconclusive]).toEqual([verdict === 'pass', verdict === 'unknown']);
   const doubts = doubtsIn(warnings);
   expect(doubts.filter(({ line }) => line === undefined)).toEqual([]);
   return { verdict, isWarned: doubts.length > 0 };

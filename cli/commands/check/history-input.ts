@@ -24,7 +24,7 @@ export interface HistoryInput {
  *   throw
  */
 export async function openHistory(file: string): Promise<HistoryInput> {
-  const pieces = file === '-' ? [(await standardInput()).text()].values() : textPieces(file);
+  const pieces = file === '-' ? [(await standardInput()).text(true)].values() : textPieces(file);
   const first = pieces.next();
   const start = first.done === true ? '' : first.value;
   return { start, lines: startingWith([start], pieces) };

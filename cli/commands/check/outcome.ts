@@ -152,7 +152,6 @@ export function outcomeJson(
   const violation = isLinearizability || isTransactional(model) ? result.violation : undefined;
   const minimal = isLinearizability ? outcome.minimal : undefined;
   const cause = violation ?? (verdict === 'violation' ? levels?.anomalies[0] : undefined);
-  const undecided = outcome.gap === undefined ? (levels?.reason ?? result.reason) : 'incomplete';
   return {
     format: 1,
     file,
@@ -167,7 +166,7 @@ export function outcomeJson(
     },
     partitions: result.partitions,
     steps: result.steps,
-    undecided: verdict === 'unknown' ? undecided : undefined,
+    undecided: verdict === 'unknown' ? (levels?.reason ?? result.reason) : undefined,
     kind: cause?.kind,
     reason:
       verdict === 'unknown'

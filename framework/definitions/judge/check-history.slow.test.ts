@@ -57,16 +57,21 @@ describe('a completed operation that cannot be checked', () => {
   ])('%s is unknown at any level, and hides no violation', (_, call) => {
     for (const level of ['linearizable', 'sequential']) {
       const outcome = checkText(general(write('a'), call, read('a')), 'register', level);
-      expect(outcome).toMatchObject({ verdict: 'unknown', gap: { line: 2 }, levels: undefined });
+      expect(outcome).toMatchObject({ verdict: 'unknown', result: { ambiguity: { line: 2 } } });
+      expect(Object.values(outcome.levels?.verdicts ?? {})).not.toContain('ok');
     }
     expect(checkText(general(write('a'), call, read('c')), 'register').verdict).toBe('violation');
+  });
+
+  test('a cas without a result is unknown, because it may have claimed a success', () => {
+    const cas: Call = [{ op: 'cas', key: 'x', from: 'b', to: 'c' }];
+    expect(checkText(general(write('a'), cas, read('a')), 'cas-register').verdict).toBe('unknown');
   });
 
   test.each<[string, Call]>([
     ['a pending read without a key', [{ op: 'read' }, undefined, PENDING]],
     ['a read that reports a timeout', [{ op: 'read', key: 'x' }, { error: 'timeout' }]],
     ['a write without a result', [{ op: 'write', key: 'x', value: 'a' }]],
-    ['a cas without a result', [{ op: 'cas', key: 'x', from: 'a', to: 'a' }]],
   ])('%s still passes', (_, call) => {
     expect(checkText(general(write('a'), call, read('a')), 'cas-register').verdict).toBe('pass');
   });
@@ -126,6 +131,8 @@ describe('a write whose line reports a failure', () => {
     test.each([
       [{ error: 'rejected' }, 'pass', 'violation'],
       [{ error: 'timeout' }, 'pass', 'pass'],
+      [{ error: 'ErrWrongLeader' }, 'pass', 'unknown'],
+      [{ result: 'conflict' }, 'pass', 'unknown'],
       [{ error: '' }, 'violation', 'pass'],
       [{ result: 'OK' }, 'violation', 'pass'],
       [{ result: 'a' }, 'violation', 'pass'],
@@ -134,15 +141,12 @@ describe('a write whose line reports a failure', () => {
       expect([check(more, 'a').verdict, check(more, 'b').verdict]).toEqual(verdicts);
     });
 
-    test.each([
-      { ok: false },
-      { result: 'conflict' },
-      { result: 'stale' },
-      // Other recorders report every error of the network there, so such a write is pending.
-      ...(layout === 'foreign' ? [] : [{ error: 'ErrWrongLeader' }]),
-    ])('%j is refused', (more) => {
-      expect(() => check(more, 'b')).toThrow(/^line 2: .* does not say whether/);
-    });
+    test.each([{ result: 'stale' }, ...(layout === 'foreign' ? [{ ok: false }] : [])])(
+      '%j is refused',
+      (more) => {
+        expect(() => check(more, 'b')).toThrow(/^line 2: .* does not say whether/);
+      },
+    );
   });
 
   test.each([

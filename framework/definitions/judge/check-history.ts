@@ -14,7 +14,6 @@ import {
   effectOfFailed,
   hasConsistencyLevels,
   type HistoryLineMetadata,
-  type HistoryWarning,
   isPending,
   type LevelLimits,
   type LevelResult,
@@ -29,7 +28,6 @@ import {
 import type { Verdict } from '../define/verdict.ts';
 import { withoutStaleShortcuts } from '../../../porcupine-ts/model/built-in.ts';
 import { readHistory } from '../../../porcupine-ts/reading/read-history.ts';
-import { type Coverage, describeUnread } from '../../../porcupine-ts/reading/unchecked.ts';
 import { INITIAL_CLIENT } from '../../../porcupine-ts/history/operation.ts';
 import { tiesOf } from '../../../porcupine-ts/history/client-ties.ts';
 
@@ -71,8 +69,6 @@ export interface HistoryOutcome {
   /** The consistency or isolation level that the user asked for. `verdict` refers to this level. */
   readonly requested: string;
   readonly verdict: Verdict;
-  /** The operation without a result or a key, if that is why the verdict is `unknown`. */
-  readonly gap: HistoryWarning | undefined;
   /** The number of operations whose outcome is unknown. They are part of `result.operations`. */
   readonly pending: number;
   /** The number of operations that had no effect. They are not part of `result.operations`. */
@@ -119,38 +115,21 @@ export function checkHistory(request: HistoryRequest): HistoryOutcome {
     violation && !isTransactional(model) ? minimise(model, history, violation) : undefined;
   const { partitions } = whole ?? result;
   const explained = minimal === undefined ? result : withPossibleCause(request, result, minimal);
-  const { operations: read, coverage } = readHistory(model, history);
   // The keys that `history` omits have results, all of which were checked.
-  const isVacuous = decided !== 'illegal' && whole === undefined && coverage.checked === 0;
-  const gap = decided === 'ok' && !isVacuous ? gapIn(history, coverage) : undefined;
+  const isVacuous =
+    decided === 'ok' && whole === undefined && (levels ?? result).isVacuous === true;
   const recorded = history.filter(({ clientId }) => clientId !== INITIAL_CLIENT);
   return {
     model: withoutStaleShortcuts(model),
     history,
     requested,
-    verdict: isVacuous ? 'vacuous' : gap === undefined ? VERDICTS[decided] : 'unknown',
-    gap,
-    pending: whole?.pending ?? read.filter(isPending).length,
+    verdict: isVacuous ? 'vacuous' : VERDICTS[decided],
+    pending: whole?.pending ?? readHistory(model, history).operations.filter(isPending).length,
     failed: request.failed.length,
     result: { ...explained, operations: whole?.operations ?? recorded.length, partitions },
     minimal,
-    // A level is not known to hold if the gap could hide its violation.
-    levels: gap === undefined ? levels : undefined,
+    levels,
   };
-}
-
-/** Describes the first completed operation in which a violation could hide, and the remedy. */
-function gapIn(history: History, { unread, keyless }: Coverage): HistoryWarning | undefined {
-  if (unread !== undefined) {
-    const remedy = 'Record the result, or make the operation pending if it had no reply';
-    return {
-      line: lineOf(history[unread.index]!),
-      message: `${describeUnread(unread)}. ${remedy}`,
-    };
-  }
-  if (keyless === undefined) return undefined;
-  const message = 'the operation has no key, although other operations have one. Record its key';
-  return { line: lineOf(history[keyless]!), message };
 }
 
 type Results = Pick<HistoryOutcome, 'result' | 'levels'>;

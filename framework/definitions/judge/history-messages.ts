@@ -11,7 +11,6 @@ import {
   lineOf,
   MAX_OPERATIONS_FOR_LEVELS,
 } from './check-history.ts';
-import { SWAP_WARNING, tiesOf } from '../../../porcupine-ts/history/client-ties.ts';
 import { describeUnchecked } from '../../../porcupine-ts/reading/unchecked.ts';
 
 const STOP_REASONS: Readonly<Record<NonNullable<LevelResult['reason']>, string>> = {
@@ -19,7 +18,7 @@ const STOP_REASONS: Readonly<Record<NonNullable<LevelResult['reason']>, string>>
   memory: 'the search reached its memory limit',
   time: 'the search reached --timeout',
   aborted: 'the search was aborted',
-  unreadable: 'the model could read none of the results',
+  unreadable: 'a completed operation could not be checked',
   ambiguous: 'the verdict depends on how a line of the file is read',
   duplicates: 'a read returned a value that was written twice, so it may have seen either write',
   untimed: 'the history has no :invoke events, so its real-time order is unknown',
@@ -32,9 +31,8 @@ function stopReason(reason: keyof typeof STOP_REASONS, levels: LevelResult | und
 
 /** Explains why the verdict is `unknown`. Returns undefined for any other verdict. */
 export function describeUnknown(outcome: HistoryOutcome): string | undefined {
-  const { verdict, gap, result, levels } = outcome;
+  const { verdict, result, levels } = outcome;
   if (verdict !== 'unknown') return undefined;
-  if (gap !== undefined) return 'inconclusive: a completed operation could not be checked';
   return `inconclusive: ${stopReason(levels?.reason ?? result.reason ?? 'steps', levels)}`;
 }
 
@@ -49,8 +47,8 @@ export function describeVacuity({ verdict, result, failed }: HistoryOutcome): st
 }
 
 /** Returns the line on whose meaning the verdict or another level depends, if there is one. */
-export function describeAmbiguity({ gap, result, levels }: HistoryOutcome): string | undefined {
-  const ambiguity = gap ?? levels?.ambiguity ?? result.ambiguity;
+export function describeAmbiguity({ result, levels }: HistoryOutcome): string | undefined {
+  const ambiguity = levels?.ambiguity ?? result.ambiguity;
   return ambiguity && describeWarning(ambiguity);
 }
 
@@ -134,24 +132,7 @@ export function uncheckedWarnings({
 export function checkerWarnings(outcome: HistoryOutcome, runWarning?: string): HistoryWarning[] {
   const texts = new Set([outcome.result, outcome.levels].flatMap((one) => one?.warnings ?? []));
   if (typeof runWarning === 'string') texts.add(runWarning);
-  const located = (message: string): HistoryWarning => {
-    const line = message === SWAP_WARNING ? swappedLine(outcome) : undefined;
-    return line === undefined ? { message } : { line, message };
-  };
-  return [...uncheckedWarnings(outcome), ...Array.from(texts, located)];
-}
-
-/** Returns the line of an operation that is linearized before its client's previous one. */
-function swappedLine({ model, history, result }: HistoryOutcome): number | undefined {
-  const order = result.linearization?.flat() ?? [];
-  const placeOf = new Map(order.map((index, place) => [history[index], place]));
-  const keyOf = (one: (typeof history)[number]): unknown => model.partitionKey?.(one.input);
-  const ties = tiesOf(history);
-  const [, swapped] =
-    ties.find(([a, b]) => keyOf(a) === keyOf(b) && placeOf.get(b)! < placeOf.get(a)!) ??
-    ties[0] ??
-    [];
-  return swapped && lineOf(swapped);
+  return [...uncheckedWarnings(outcome), ...Array.from(texts, (message) => ({ message }))];
 }
 
 /** Joins the entries that only say how a file was read. Returns undefined if there are none. */

@@ -21,7 +21,7 @@ import { linearizable, type LinearizableOptions, MAX_STEPS } from './linearizabl
 import { toOperation } from '../../../porcupine-ts/history/recorded.ts';
 import { subjectOfOperations } from './subject.ts';
 import { withoutValues, type Finding, type StoryLine } from '../define/verdict.ts';
-import { reportUnchecked, withOutputsOf } from './unchecked-results.ts';
+import { doubtFinding, reportUnchecked, withOutputsOf } from './unchecked-results.ts';
 import { readHistory } from '../../../porcupine-ts/reading/read-history.ts';
 
 /** Maximum number of operations that a failure report shows. */
@@ -109,8 +109,7 @@ function toFinding(
   const { verdict, anomalies, duplicates, reason, steps } = result;
   if (verdict === 'ok') return undefined;
   if (verdict === 'unknown') {
-    // The run reports this through `noteUnchecked`.
-    if (reason === 'unreadable') return undefined;
+    if (result.ambiguity !== undefined) return doubtFinding(lines, result);
     const repeated = duplicates[0]?.description ?? 'a version';
     const message =
       reason === 'duplicates'

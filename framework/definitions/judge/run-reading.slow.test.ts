@@ -23,7 +23,7 @@ test.each<[string, string, readonly [AnyModel, ...Check[]], Partial<HistoryLine>
   ['a stale read', 'violation', causal, [write, stale]],
   ['a stale read after a restart', 'pass', causal, [write, { ...stale, incarnation: 2 }]],
   ['two checks of one model', 'violation', both, [write, { ...stale, client: 'd' }]],
-  ['only acquires without results', 'pass', lock, [acquire, acquire]],
+  ['only acquires without results', 'violation', lock, [acquire, acquire]],
   ['two acquires and a release', 'violation', lock, [acquire, acquire, release]],
 ])(
   'a run with %s is a %s, and so is its saved history',
@@ -41,7 +41,6 @@ test.each<[string, string, readonly [AnyModel, ...Check[]], Partial<HistoryLine>
     expect(checks.at(-1)!.judge(run, undefined)?.verdict ?? 'pass').toBe(verdict);
 
     const reading = readingOf(checks, run)!;
-    expect(reading.warning !== undefined).toBe(reading.pending.length > 0);
     const saved = parseHistory(
       lines.map((line) => JSON.stringify(line)).join('\n'),
       'jsonl',

@@ -16,7 +16,7 @@ export interface RunReading {
   readonly level?: string | undefined;
   /** The IDs of the completed operations that count as pending, such as puts with ErrMaybe. */
   readonly pending: readonly number[];
-  /** The run's warning about this reading, which a check of the file repeats. */
+  /** A warning about this reading, which a check of the file repeats. Only older files have one. */
   readonly warning?: string | undefined;
 }
 
@@ -29,15 +29,14 @@ export function readingOf(checks: readonly Check[], run: FinishedRun): RunReadin
   if (name === undefined || first === undefined) return undefined;
   try {
     const check = others.find((one) => one.judge(run, undefined)?.verdict === 'violation') ?? first;
-    let warning: string | undefined;
-    const operations = check.operations?.({ ...run, warn: (text) => void (warning = text) });
+    const operations = check.operations?.(run);
     const pending = run.history
       .filter(({ status }) => status !== 'failed')
       .filter(
         ({ status }, i) => status === 'ok' && operations && operations[i]!.return === undefined,
       )
       .map(({ id }) => id);
-    return { level: check.level, pending, warning };
+    return { level: check.level, pending };
   } catch {
     // The run's verdict reports the error in the check.
     return undefined;

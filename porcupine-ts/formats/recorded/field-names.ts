@@ -1,4 +1,5 @@
 /** The table that maps the field names of other recorders to those of a flat operation. */
+import { simplified } from '../../reading/outcomes.ts';
 
 /** The meaning of a field, which is also the field's name in a flat operation. */
 export type Role = 'client' | 'call' | 'return' | 'outcome' | 'output' | InputRole;
@@ -45,11 +46,6 @@ export type Mapping = Partial<Record<Role, string>>;
 
 /** The roles, in the order in which they take their fields. */
 export const ROLES = Object.keys(NAMES) as readonly Role[];
-
-/** Removes the differences between spellings such as `client_id`, `ClientID` and `client id`. */
-export function simplified(name: string): string {
-  return name.toLowerCase().replaceAll(/[^\p{L}\d]/gu, '');
-}
 
 /** Returns the fields that could have a role. A field with the role's own name excludes others. */
 export function candidatesFor(role: Role, fields: readonly string[]): string[] {

@@ -12,7 +12,6 @@ import {
   parseAnnotatedHistory,
   parseHistory,
   rwRegisterModel,
-  startingFrom,
   versionedKvModel,
 } from '../../index.ts';
 import { plainStoreOf } from '../plain-store.ts';
@@ -39,12 +38,6 @@ const warningsOf = (text: string): string[] =>
     .map(({ line, message }) => `${line}: ${message}`);
 
 describe.each<[string, (read: string) => string, number, string]>([
-  [
-    'an omitted value',
-    (read) => foreign(put('a'), get('a'), get(undefined, { key: read === 'a' ? 'k' : 'other' })),
-    3,
-    'the read has no value',
-  ],
   [
     'a number in k',
     (read) =>
@@ -96,7 +89,7 @@ describe.each<[string, (read: string) => string, number, string]>([
     expect(checkConsistency(register, history)).toMatchObject(expected);
   });
 
-  test('passes with a warning if the caller has converted its operations', () => {
+  test('is unknown if the caller has converted its operations', () => {
     const own: Model<unknown, unknown[], unknown> = {
       name: 'own',
       init: () => register.init(),
@@ -104,9 +97,9 @@ describe.each<[string, (read: string) => string, number, string]>([
       partitionKey: ([input]) => register.partitionKey!(input),
     };
     const history = parsed(file('a')).map((one) => ({ ...one, input: [one.input] }));
-    const { verdict, warnings } = checkOperations(own, history);
-    expect(verdict).toBe('ok');
-    expect(warnings?.at(-1)).toContain('Only the first reading could be checked');
+    const { reason, ambiguity } = checkOperations(own, history);
+    expect(reason).toBe('ambiguous');
+    expect(ambiguity?.message).toContain('Only the first reading could be checked');
   });
 });
 
@@ -126,8 +119,6 @@ test.each([
   ['a known outcome', foreign(put('a'), put('b', { status: 'timeout' }), get('a'))],
   ['a true flag', flat(put('a'), put('b', { pending: true }), get('a'))],
   ['a number next to an error', flat(put('a'), put('b', { pending: 1, err: 'EOF' }), get('a'))],
-  ['a missing output under our names', flat(put('a'), get('a'), get({}))],
-  ['an omitted 0', foreign(put(1), get(1), put(0), get(undefined))],
   [
     'a placeholder at the largest integer',
     flat(put('a', { output: '' }), get('', { return: NEVER })),
@@ -191,12 +182,14 @@ test('the second reading keeps the order of long timestamps', () => {
   expect(['a', 'b', 'c'].map(verdictOf)).toEqual(['unknown', 'ok', 'ok']);
 });
 
-test('an omitted value may be the initial state', () => {
-  const history = parsed(foreign(get(undefined), put(1), get(1)));
-  const verdictFrom = (state: number): string =>
-    checkOperations(register, startingFrom(register, history, state)!).verdict;
-  expect([0, 7].map(verdictFrom)).toEqual(['ok', 'unknown']);
-  expect(checkOperations({ ...register, init: () => 0 }, history).verdict).toBe('ok');
+test.each([
+  foreign(put('a'), get('a'), get(undefined, { key: 'other' })),
+  flat(put('a'), get('a'), get(undefined)),
+])('a read without a value is never a pass: %#', (text) => {
+  expect(check(text, models['cas-register'])).toMatchObject({
+    reason: 'unreadable',
+    ambiguity: { line: 3 },
+  });
 });
 
 test('a guess applies only to the operations of its file that the history still has', () => {

@@ -1,10 +1,7 @@
 /** The weak guesses about a recorded file, and the history under the second reading of each. */
 import { HistoryError } from '../../history/history-error.ts';
 import { INITIAL_CLIENT, type Operation } from '../../history/operation.ts';
-import { builtInOf } from '../../model/built-in.ts';
 import { shown } from '../../model/excerpt.ts';
-import type { AnyModel } from '../../model/model.ts';
-import type { NeededResult } from '../../model/shape.ts';
 import { fileLineOf, isOfFile, type WeakGuess } from '../../reading/weak-guess.ts';
 import type { Fields } from './survey.ts';
 
@@ -12,14 +9,14 @@ type AnyOperation = Operation<unknown, unknown>;
 type History = readonly AnyOperation[];
 
 /** The weak guesses about the result of a read. */
-export type ResultGuess = 'otherResult' | 'expectedValue' | 'omittedValue';
+export type ResultGuess = 'otherResult' | 'expectedValue';
 type Kind = 'counter' | 'neverReturned' | 'outcome' | 'missingKey' | 'numberedKey' | ResultGuess;
 
 const AS_PENDING = 'If the first is right, remove the return time';
 
 /**
  * The readings and the remedy of each kind of guess, given the field that it is about. The second
- * readings are applied in this order, because the last two change the results of the others.
+ * readings are applied in this order, because the last one changes the results of the others.
  */
 const TEXTS: Readonly<Record<Kind, (field: string) => [readings: string, remedy: string]>> = {
   counter: (field) => [
@@ -51,11 +48,6 @@ const TEXTS: Readonly<Record<Kind, (field: string) => [readings: string, remedy:
     `${field} may be the key, or an unrelated number in the history of a single object`,
     'If the first is right, name it "key". Otherwise, remove it',
   ],
-  omittedValue: (field) => [
-    'the read has no value, so its result may be unknown, or it may have found no key, an empty ' +
-      'value or 0',
-    `${AS_PENDING}. Otherwise, write null, "" or 0 as the value in ${field}`,
-  ],
 };
 
 /** Records the weak guesses of one pass over a file. */
@@ -86,9 +78,8 @@ export class Guesses {
       const { field, lines } = this.made.get(kind) ?? {};
       if (field === undefined || lines === undefined) return [];
       const [readings, remedy] = TEXTS[kind](shown(field));
-      const reread: WeakGuess['reread'] = (history, model) => {
+      const reread: WeakGuess['reread'] = (history) => {
         if (kind === 'numberedKey') return history.map(withoutKey);
-        if (kind === 'omittedValue') return withEmptyResults(history, lines, model);
         second ??= unlessMalformed(readAgain);
         return second.history && withLinesOf(second.history, lines, failed, history);
       };
@@ -154,29 +145,4 @@ function clockOf(second: History, firstOn: Map<number, AnyOperation>): (time: nu
 
 function isOn(lines: ReadonlySet<number>, operation: AnyOperation): boolean {
   return lines.has(fileLineOf(operation)!) && isOfFile(operation, { lines });
-}
-
-/**
- * Lets the reads on some lines find nothing. A recorder that omits an empty value does not show
- * whether it was null, "" or 0, so a register's history treats all three as one value.
- */
-function withEmptyResults(history: History, lines: ReadonlySet<number>, model: AnyModel): History {
-  const { shapes } = builtInOf(model) ?? {};
-  if (shapes === undefined) return history;
-  const { absent } = ((shapes['read'] ?? shapes['get'])?.result ?? {}) as NeededResult;
-  const empty = model.init() ? absent : model.init();
-  const merged = (fields: unknown): Fields => {
-    const copy = { ...(fields as Fields) };
-    for (const name of 'write' in shapes ? ['value', 'from', 'to'] : [])
-      if (name in copy && copy[name] !== undefined) copy[name] ||= empty;
-    return copy;
-  };
-  return history.map((one) => {
-    const input = merged(one.input);
-    if (isOn(lines, one)) return { ...one, input, output: { value: empty } };
-    // A comparison with 0 may fail on an absent key, which is now the same value.
-    const isVoid = input['from'] === empty && (one.output as Fields | undefined)?.['ok'] === false;
-    if (isVoid) return { ...one, input: { op: 'read', key: input['key'] }, output: undefined };
-    return { ...one, input, output: one.output === undefined ? undefined : merged(one.output) };
-  });
 }

@@ -2,7 +2,7 @@
 import { shown } from '../../model/excerpt.ts';
 import { isRecord } from '../../model/shape.ts';
 import { failureIn } from '../../reading/reported-failure.ts';
-import { NO_REPLY, type SetAsideReads } from '../file-warnings.ts';
+import type { SetAsideReads } from '../file-warnings.ts';
 import { ERROR_FIELDS } from '../flat-kv-line.ts';
 import { type Entry, type GuessedFile, signsOf } from './outcome-signs.ts';
 import {
@@ -11,14 +11,16 @@ import {
   isRejection,
   isTrueSuccess,
   MEANINGS,
+  NO_REPLY,
   type Outcome,
+  outcomeOfFailure,
   outcomeIn,
   outcomeOfPut,
   outcomeOfWord,
   saysKeyIsMissing,
   SUCCESS_FLAG,
   unclearProblem,
-} from './outcomes.ts';
+} from '../../reading/outcomes.ts';
 import type { Line, Row } from './survey.ts';
 
 /** The return times that a recorder leaves in an operation that never returned. */
@@ -53,8 +55,7 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   };
   const { output, return: end } = line;
   const nested = isRecord(output) && store !== undefined ? output : {};
-  const outer = [...file.flags, ...ERROR_FIELDS].map((name): Entry => [name, row.fields[name]]);
-  const entries = [...outer, ...Object.entries(nested)];
+  const { outer, entries } = entriesOf(file, row, nested);
   const isPut = store?.isPut(row) === true;
   const returnsFlag = store?.returnsFlag(line) === true;
   const meaningOf = isPut && store.isPlain ? outcomeOfPut : outcomeOfWord;
@@ -69,6 +70,7 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   if (isPut && !returnsFlag && (found.has('ok') || entries.some(isTrueSuccess)))
     line['success'] = true;
   for (const flag of flagsFor('pending', certain, file, line)) note(flag, 'pending');
+  let uncertain: unknown;
   for (const [name, error] of errors) {
     const isFailed = found.has('failed');
     const isInterpreted = store?.isPlain === true && (isFailed ? store.isRead(row) : isForeign);
@@ -80,36 +82,64 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
       note(shown(error), 'failed');
     } else if (isFailed ? NO_REPLY.test(String(error)) : isInterpreted && !found.has('absent')) {
       // An error may follow the effect, even if the recorder calls every error a failure.
-      note(`an error in ${shown(name)}`, 'pending');
+      if (isFailed || store!.isRead(row) || outcomeOfFailure({ error }) === 'pending')
+        note(`an error in ${shown(name)}`, 'pending');
+      else uncertain ??= error;
     }
   }
   if (found.has('failed') && end == null) note('a failure without a return time', 'pending');
   if ((isForeign && isUnset(line)) || isNever) note(`the return time ${String(end)}`, 'pending');
   if (found.has('pending')) return report('pending');
   if (found.has('failed') && store?.hasRejection(line, isForeign) !== true) return report('failed');
+  if (uncertain !== undefined) return withError(line, uncertain);
 
-  // For a `cas` without another result, false means that the comparison has failed.
-  const isExplained =
-    end == null || found.has('absent') || !store || (returnsFlag && (output ?? '') === '');
+  const isExplained = end == null || found.has('absent');
   const unclear = [
     ...words.filter((word) => meaningOf(word) === undefined).map(shown),
-    ...falseFlags(isExplained ? [] : isLoose && !returnsFlag ? entries : outer, row, line),
+    ...(isExplained ? [] : falseFlags(file, isLoose && !returnsFlag ? entries : outer, row, line)),
   ];
   if (unclear[0] !== undefined)
     survey.doubts.add(row.line, unclearProblem(unclear[0], outcomeName));
   // A recorder also leaves `found` false in a put, and in an operation that has failed.
-  const hasFailed =
-    unclear.length > 0 ||
-    entries.some(isFalseSuccess) ||
-    errors.some(([, error]) => meaningOf(error) !== 'absent');
-  if (!isPut && !hasFailed && end != null)
+  if (!isPut && end != null && unclear.length === 0 && !hasFailed(entries, meaningOf))
     for (const flag of [...flagsFor('absent', entries, file, line), ...omittedFound(file, row)])
       note(flag, 'absent');
   return found.has('absent') ? report('absent') : 'ok';
 }
 
+/** Returns the flags and errors next to a line's result, and those together with its fields. */
+function entriesOf(
+  { flags, survey }: RecordedFile,
+  { fields }: Row,
+  nested: Row['fields'],
+): { outer: Entry[]; entries: Entry[] } {
+  const inner = nested[outcomeIn(nested)];
+  const all = [...flags, ...ERROR_FIELDS].map((name): Entry => [name, fields[name]]);
+  const outer = withoutOverruled(all, fields[survey.mapping.outcome!] ?? inner);
+  return { outer, entries: [...outer, ...withoutOverruled(Object.entries(nested), inner)] };
+}
+
+/** Leaves it to the check what the error of a write means, as for any other history. */
+function withError(line: Line, error: unknown): Outcome {
+  line['output'] = { error };
+  return 'ok';
+}
+
+/** An explicit outcome wins over a flag that would make the operation pending, or is a setting. */
+function withoutOverruled(entries: Entry[], word: unknown): Entry[] {
+  if (outcomeOfWord(word) === undefined) return entries;
+  return entries.filter(([name]) => flagNamed(name)?.outcome !== 'pending');
+}
+
 /** Names the flags such as `"ok": false`. They stay in the line, in case the file is accepted. */
-function falseFlags(entries: readonly Entry[], { fields }: Row, line: Line): string[] {
+function falseFlags(
+  { store }: RecordedFile,
+  entries: Entry[],
+  { fields }: Row,
+  line: Line,
+): string[] {
+  // For a `cas` without another result, false means that the comparison has failed.
+  if (store === undefined || (store.returnsFlag(line) && (line['output'] ?? '') === '')) return [];
   return entries.filter(isFalseSuccess).map(([name, value]) => {
     line[name] = fields[name];
     return `${shown(name)}: ${shown(value)}`;
@@ -149,6 +179,12 @@ function keyOf(line: Line): unknown {
 
 function isError([name, error]: Entry): boolean {
   return ERROR_FIELDS.includes(name) && failureIn({ error }, {}) !== undefined;
+}
+
+function hasFailed(entries: Entry[], meaningOf: typeof outcomeOfWord): boolean {
+  return entries.some(
+    (one) => isFalseSuccess(one) || (isError(one) && meaningOf(one[1]) !== 'absent'),
+  );
 }
 
 function isFalseSuccess([name, value]: Entry): boolean {

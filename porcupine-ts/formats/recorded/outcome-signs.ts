@@ -3,7 +3,7 @@ import { shown } from '../../model/excerpt.ts';
 import { isRecord } from '../../model/shape.ts';
 import { failureIn } from '../../reading/reported-failure.ts';
 import type { Guesses } from './guesses.ts';
-import { flagNamed, flagOf, outcomeOfWord } from './outcomes.ts';
+import { flagNamed, flagOf, outcomeOfWord } from '../../reading/outcomes.ts';
 import type { StoreOperations } from './store-operations.ts';
 import type { Line, Remarks, Row, Survey } from './survey.ts';
 

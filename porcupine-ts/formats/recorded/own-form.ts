@@ -11,7 +11,7 @@ import {
   mayBeResult,
   SUCCESS_FLAG,
   unreadResultProblem,
-} from './outcomes.ts';
+} from '../../reading/outcomes.ts';
 import { isResultField, STORE_OPERATIONS } from './store-operations.ts';
 
 /** The fields of a flat operation, and of its output, that the default models read. */

@@ -21,7 +21,7 @@ import {
   outcomeOfWord,
   SUCCESS_FLAG,
   unreadResultProblem,
-} from './outcomes.ts';
+} from '../../reading/outcomes.ts';
 import { isResultField, StoreOperations } from './store-operations.ts';
 import {
   type Fields,
@@ -170,7 +170,8 @@ export class LineRewriter implements RecordedFile {
       isInlineSafe,
       success: flag === undefined ? isConfirmed || undefined : flagOf(fields[flag]),
       warn: (message) => this.remarks.add(number, message),
-      guess: (kind) => this.guessResult(kind, row),
+      guess: (kind) => this.guessResult(kind, number),
+      omit: () => this.omitResult(row),
     });
     return line;
   }
@@ -198,16 +199,18 @@ export class LineRewriter implements RecordedFile {
   }
 
   /** Records a guess if it is weak in this file. Returns true to take the second reading. */
-  private guessResult(kind: ResultGuess, { line, fields }: Row): boolean {
-    const { value = 'value', output } = this.mapping;
-    const isRenamed = (output ?? 'output') !== 'output';
+  private guessResult(kind: ResultGuess, line: number): boolean {
+    const { value = 'value', output = 'output' } = this.mapping;
     if (kind === 'expectedValue') return this.guesses.add(kind, line, value);
-    if (kind === 'otherResult')
-      return this.isOwn && isRenamed && value === 'value' && this.guesses.add(kind, line, output!);
-    // In Faultlab's own format, a missing output means that the result is not checked.
-    if (this.isOwn && !isRenamed && value === 'value') return false;
+    const isWeak = this.isOwn && output !== 'output' && value === 'value';
+    return isWeak && this.guesses.add(kind, line, output);
+  }
+
+  /** Records a read without a value, unless the reader of flat operations understands its line. */
+  private omitResult({ line, fields }: Row): boolean {
+    const { value = 'value', output = 'output' } = this.mapping;
+    if (this.isOwn && output === 'output' && value === 'value') return false;
     if (failureIn(fields, {}) !== undefined) return false;
-    this.guesses.add(kind, line, output ?? value);
     this.omittedLines.add(line);
     return true;
   }

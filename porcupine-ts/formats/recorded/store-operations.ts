@@ -8,7 +8,7 @@ import { failureIn } from '../../reading/reported-failure.ts';
 import { ERROR_FIELDS } from '../flat-kv-line.ts';
 import type { Mapping } from './field-names.ts';
 import type { ResultGuess } from './guesses.ts';
-import { flagOf, outcomeOfWord } from './outcomes.ts';
+import { flagOf, outcomeOfWord } from '../../reading/outcomes.ts';
 import {
   type Fields,
   isNumeric,
@@ -44,6 +44,8 @@ interface ResultContext {
   readonly warn: (message: string) => void;
   /** Records a weak guess about the line. Returns true if the line gets the second reading. */
   readonly guess: (kind: ResultGuess) => boolean;
+  /** Returns true if the line's result will be removed after it has been parsed. */
+  readonly omit: () => boolean;
 }
 
 /** Changes the lines of one file in place, after their fields have been renamed. */
@@ -262,7 +264,7 @@ export class StoreOperations {
   }
 
   private readValue(line: Line, context: ResultContext): void {
-    const { isAbsent, isLoose, isInlineSafe, warn, guess } = context;
+    const { isAbsent, isLoose, isInlineSafe, warn, guess, omit } = context;
     const { value, output } = line;
     const result = valueIn(output);
     const isBare = output !== undefined && !isRecord(output);
@@ -301,7 +303,7 @@ export class StoreOperations {
       (output === undefined ? value === undefined : !value) &&
       (hasOnlyStatus ? !isInline : read === undefined);
     if ((isAbsent && !this.isDefault(line['key'], read)) || isEmpty || isWord) read = null;
-    else if (lacksValue && this.readsHaveResults && this.isPlain && guess('omittedValue')) {
+    else if (lacksValue && this.readsHaveResults && this.isPlain && omit()) {
       // A model may demand a value, so the placeholder is removed only after the line is parsed.
       line['output'] = { value: '?' };
       return;

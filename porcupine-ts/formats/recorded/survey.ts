@@ -4,7 +4,7 @@ import { shown, shownNames } from '../../model/excerpt.ts';
 import { isRecord } from '../../model/shape.ts';
 import type { HistoryWarning } from '../annotated-history.ts';
 import { candidatesFor, haveOtherUnits, type Mapping, type Role, ROLES } from './field-names.ts';
-import { outcomeOfWord } from './outcomes.ts';
+import { outcomeOfWord } from '../../reading/outcomes.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 

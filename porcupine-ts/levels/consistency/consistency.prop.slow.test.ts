@@ -134,11 +134,19 @@ describe.each(Object.keys(BUILDERS))('%s', (name) => {
         return: one.return && one.return >> 3,
       }));
       if (hasCompetingPendingPuts(history)) continue;
-      expect(checkConsistency(model, history).verdicts, `seed ${seed}`).toMatchObject({
+      const { verdicts, reason } = checkConsistency(model, history);
+      const expected = {
         sequential: verdictOf(isSequential(model, history)),
         'causal+': verdictOf(isCausal(history, name === 'append-list', true)),
         causal: verdictOf(isCausal(history, name === 'append-list', false)),
-      });
+      };
+      // A level is unknown if it fails in the listed order of a client's calls at one time.
+      const calls = new Set(history.map(({ clientId, call }) => `${clientId} ${call}`));
+      const isUnsure = reason === 'ambiguous' && calls.size < history.length;
+      for (const level of ['sequential', 'causal+', 'causal'] as const) {
+        const verdict = isUnsure && verdicts[level] === 'unknown' ? 'ok' : verdicts[level];
+        expect(verdict, `${level}, seed ${seed}`).toBe(expected[level]);
+      }
     }
   });
 

@@ -1,4 +1,5 @@
 import { INITIAL_CLIENT, type Operation } from '../../history/operation.ts';
+import { hasNoEffect } from '../../reading/doubt.ts';
 import type { AnyModel } from '../../model/model.ts';
 import { addSessionEdges } from '../../order/client-edges.ts';
 import { DependencyGraph, Edge, NONE } from '../../order/graph.ts';
@@ -76,7 +77,7 @@ export class ReadsFrom {
     this.model = model;
     this.history = history;
     this.isList = isList;
-    this.effects = history.map(effectOf);
+    this.effects = history.map((one) => (hasNoEffect(one) ? {} : effectOf(one)));
     this.sources = history.map(() => undefined);
     this.hasWritten = new Uint8Array(history.length);
     const keys = new Map<string, KeyHistory>();

@@ -42,6 +42,7 @@ import { checkReadUncommitted } from './read-uncommitted.ts';
 import { inferVersions, type KeyVersions, type Version, withTotalOrder } from './version-order.ts';
 import { readHistory } from '../../reading/read-history.ts';
 import { underBothReadings } from '../both-readings.ts';
+import { failureIn } from '../../reading/reported-failure.ts';
 import { withSureOrder } from '../unsure-order.ts';
 import { withWarnings } from '../../check-result.ts';
 import { isPending } from '../../history/operation.ts';
@@ -99,10 +100,12 @@ export function checkTransactions<Level extends AnyIsolationLevel = IsolationLev
   options: TransactionOptions<Level> = {},
 ): LevelResult<IsolationLevel | Level | BaseOf<Level>> {
   const check = (all: readonly TransactionOperation[]) => checkIsolation(model, all, options);
-  const hasSessions = String(options.level).startsWith('strong-session-');
+  const { level = 'strict-serializable' } = options;
+  assertLevel(level, allIsolationLevels);
+  const hasSessions = level.startsWith('strong-session-');
   assertList(history);
-  return underBothReadings(model, history, (reading) =>
-    hasSessions ? withSureOrder(reading, check) : check(reading),
+  return underBothReadings(model, history, { level, isLenient: false }, (reading) =>
+    hasSessions ? withSureOrder(reading, level, check) : check(reading),
   );
 }
 
@@ -112,17 +115,17 @@ function checkIsolation<Level extends AnyIsolationLevel>(
   options: TransactionOptions<Level>,
 ): LevelResult<IsolationLevel | Level | BaseOf<Level>> {
   const { level = 'strict-serializable', failed = [], initialValueOf = () => null } = options;
-  assertLevel(level, allIsolationLevels);
   if (model !== listAppendModel && model !== rwRegisterModel) {
     throw new RangeError(`model must be list-append or rw-register, not "${model.name}"`);
   }
   for (const [operation, { input, output }] of [...recorded, ...failed].entries()) {
-    const problem = model.validate!(input, output);
+    // The reader decides what a result means that reports a failure.
+    const problem = model.validate!(input, failureIn(output, {}) ? undefined : output);
     if (problem !== undefined) throw new HistoryError(problem, { operation });
   }
   const asRecorded = validateHistory(recorded);
   const { operations, unchecked, warnings } = readHistory(model, recorded);
-  // Reading turns a transaction that reports ErrMaybe into a pending one.
+  // Reading turns a transaction that reports a failure into a pending one.
   const history = recorded.map((one, i) => (isPending(operations[i]!) ? operations[i]! : one));
   const timeline = operations === recorded ? asRecorded : validateHistory(history);
   const budget = budgetOf(options, history.length);

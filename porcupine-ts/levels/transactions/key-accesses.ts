@@ -1,6 +1,7 @@
 /**
  * Regroups the steps of transactions by key, and checks the reads of a transaction's own writes.
  */
+import { hasNoEffect } from '../../reading/doubt.ts';
 import type { Element } from '../../models/sequence.ts';
 import { describeDatum, type StoredValue } from '../../models/transactions.ts';
 import type { DuplicateWrite } from '../level-result.ts';
@@ -84,7 +85,7 @@ export class TransactionHistory {
   }
 
   hasFailed({ access }: Write): boolean {
-    return access.transaction >= this.count;
+    return access.transaction >= this.count || hasNoEffect(this.all[access.transaction]!);
   }
 
   /**

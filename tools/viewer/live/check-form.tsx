@@ -6,6 +6,7 @@ import {
   models,
   transactionModels,
 } from '../../../porcupine-ts/index.ts';
+import { decodeLines } from '../../../framework/common/decode-lines.ts';
 import { EXAMPLES } from './check-examples.ts';
 import type { CheckRequest } from './check-worker.ts';
 
@@ -100,7 +101,7 @@ function FileInput({ load, reject }: FileProps): VNode {
     if (file === undefined) return;
     const advice = `this page reads at most ${MAX_FILE_MB} MB. Use "faultlab check" instead.`;
     if (file.size > MAX_FILE_MB * 1e6) reject(`${file.name} is too large: ${advice}`);
-    else load(await file.text());
+    else load(decodeLines(new Uint8Array(await file.arrayBuffer())));
   };
   return (
     <label class="file-button">

@@ -1,0 +1,329 @@
+/** Sends each kind of doubt through every way of checking a history, and expects one verdict. */
+import { describe, expect, test } from 'vitest';
+import { defineScenario, linearizable } from '../../framework/authoring/core.ts';
+import type { Check } from '../../framework/definitions/define/check.ts';
+import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import { checkHistory } from '../../framework/definitions/judge/check-history.ts';
+import { consistent } from '../../framework/definitions/judge/levels.ts';
+import { readHistoryFile } from '../../framework/definitions/judge/read-history-file.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
+import { type Run, runPlan } from '../../framework/harness/run/run-plan.ts';
+import { summarise } from '../../framework/harness/sweep/tally.ts';
+import { openRecorded } from '../../porcupine-ts/formats/recorded/recorded-file.ts';
+import {
+  type AnyHistory,
+  type AnyModel,
+  checkConsistency,
+  checkOperations,
+  checkTransactions,
+  hasConsistencyLevels,
+  ILLEGAL,
+  models,
+  OnlineChecker,
+  type Operation,
+  rwRegisterModel,
+} from '../../porcupine-ts/index.ts';
+import { done, inSequence } from '../../porcupine-ts/testing/build-history.ts';
+import type { Env } from '../../sim/index.ts';
+import { judgeHistory } from './judge-history.ts';
+
+type Call = readonly [input: object, output: unknown];
+type History = readonly Operation<unknown, unknown>[];
+type Work = (env: Env) => Promise<unknown>;
+type Step = readonly [input: object, work: Work];
+
+const register = models['register']!;
+const WORDS = { ok: 'pass', illegal: 'violation', unknown: 'unknown' };
+
+/** A register that declares nothing about its operations. */
+const custom: AnyModel = {
+  name: 'cell',
+  init: () => null,
+  step(state, input, output) {
+    const { op, value } = input as { op: string; value?: unknown };
+    if (op === 'write') return value;
+    return output === undefined || (output as { value: unknown }).value === state ? state : ILLEGAL;
+  },
+};
+
+const jsonl = (lines: readonly object[]): string =>
+  lines.map((one) => JSON.stringify(one)).join('\n');
+
+/** Checks a file as the command `check` and its page do. */
+function ofFile(model: AnyModel, lines: readonly object[]): string {
+  const reading = { format: 'jsonl', model, isChosen: true } as const;
+  const { history, failed = [] } = readHistoryFile(openRecorded(jsonl(lines)), reading);
+  return checkHistory({ model, history, failed, algorithm: 'auto', limits: () => ({}) }).verdict;
+}
+
+function ofLibrary(model: AnyModel, history: AnyHistory<unknown, unknown>): Record<string, string> {
+  const { isLinearizable, isInconclusive } = judgeHistory(history as History, model);
+  return {
+    library: WORDS[checkOperations(model, history).verdict],
+    search: WORDS[checkOperations(model, history, { algorithm: 'search' }).verdict],
+    matcher: isLinearizable ? 'pass' : isInconclusive === true ? 'unknown' : 'violation',
+    ...(hasConsistencyLevels(model) && { levels: WORDS[checkConsistency(model, history).verdict] }),
+  };
+}
+
+function ofFiles(model: AnyModel, history: History): Record<string, string> {
+  const inLayout = (layout: (one: History[number], id: number) => object): string =>
+    ofFile(model, history.map(layout));
+  return {
+    general: inLayout(({ clientId: client, call, return: completed, input, output }, id) => ({
+      id,
+      client,
+      invoked: call,
+      completed,
+      status: 'ok',
+      input,
+      output,
+    })),
+    ...(model !== custom && {
+      flat: inLayout(({ clientId: client, call, return: end, input, output }) =>
+        Object.assign({ client, call, return: end, output }, input),
+      ),
+    }),
+  };
+}
+
+function scenarioOf(check: Check, steps: readonly Step[]): Scenario {
+  return defineScenario({
+    name: 'recorded',
+    description: 'one client records some operations',
+    checks: [check],
+    setup(t) {
+      t.addNode('server', (env) => {
+        let stored: unknown;
+        env.serve({ write: (value) => void (stored = value), read: () => stored });
+      });
+      t.addClient('client', async (env) => {
+        for (const [input, work] of steps) await t.record(env, input, () => work(env));
+      });
+    },
+  });
+}
+
+function run(check: Check, steps: readonly Step[]): Promise<Run> {
+  const scenario = scenarioOf(check, steps);
+  return runPlan(scenario, makePlan(scenario, '1'), { host: nodeHost() });
+}
+
+/** Checks a run, its `history` and the file in which it is saved. */
+async function ofRun(model: AnyModel, steps: readonly Step[]): Promise<Record<string, string>> {
+  const { result, history } = await run(linearizable(model), steps);
+  const weaker = hasConsistencyLevels(model) && (await run(consistent(model, 'sequential'), steps));
+  const again = Object.entries(ofLibrary(model, history));
+  const isWellFormed = history.every(({ output }) => typeof (output ?? {}) === 'object');
+  return {
+    scenario: result.verdict,
+    ...(weaker && { sequential: weaker.result.verdict }),
+    ...Object.fromEntries(again.map(([name, verdict]) => [`${name} of the run`, verdict])),
+    ...(isWellFormed && { saved: ofFile(model, history) }),
+  };
+}
+
+function expectAll(verdicts: Record<string, string>, verdict: string): void {
+  expect(verdicts).toEqual(Object.fromEntries(Object.keys(verdicts).map((one) => [one, verdict])));
+}
+
+const write = (value: string, output: unknown = {}): Call => [{ op: 'write', value }, output];
+const read = (value: unknown): Call => [{ op: 'read' }, { value }];
+const failing = (output: unknown, value: string): Call[] => [
+  write('a'),
+  write('b', output),
+  read(value),
+];
+const returning = ([input, output]: Call): Step => [
+  input,
+  (env) => env.sleep(1).then(() => output),
+];
+
+const acquire = (output: unknown): Call => [{ op: 'acquire' }, output];
+const keyed = ([input, output]: Call): Call => [{ ...input, key: 'k' }, output];
+const notFound: Call = [{ op: 'read' }, { error: 'key not found' }];
+
+describe('the results of one client', () => {
+  test.each<[string, string, Call[], AnyModel?]>([
+    ['a rejected write that is not read', 'pass', failing({ error: 'rejected' }, 'a')],
+    ['a rejected write that is read', 'violation', failing({ error: 'refused' }, 'b')],
+    ['a timeout that is not read', 'pass', failing({ error: 'timeout' }, 'a')],
+    ['a timeout that is read', 'pass', failing({ error: 'timeout' }, 'b')],
+    ['an unknown error that is not read', 'pass', failing({ error: 'disk full' }, 'a')],
+    ['an unknown error that is read', 'unknown', failing({ error: 'disk full' }, 'b')],
+    ['a false flag that is read', 'unknown', failing({ ok: false }, 'b')],
+    ['an HTTP error that is read', 'unknown', failing({ status: '507 No Space' }, 'b')],
+    ['an HTTP success that is read', 'pass', failing({ status: '201 Created' }, 'b')],
+    ['an HTTP success that is lost', 'violation', failing({ status: '204 No Content' }, 'a')],
+    [
+      'a success with a flag that is lost',
+      'violation',
+      failing({ status: 'ok', timedOut: 1 }, 'a'),
+    ],
+    ['a read without a result', 'unknown', [write('a'), read('a'), [{ op: 'read' }, undefined]]],
+    ['that read in a custom model', 'unknown', [write('a'), [{ op: 'read' }, undefined]], custom],
+    ['a write without a result', 'pass', [[write('a')[0], undefined], read('a')]],
+    ['that write in a custom model', 'pass', [[write('a')[0], undefined], read('a')], custom],
+    ['an operation without the key', 'unknown', [keyed(write('a')), read(null)]],
+    [
+      'an operation with another key',
+      'pass',
+      [keyed(write('a')), [{ op: 'read', key: 'j' }, { value: null }]],
+    ],
+    ['a refused lock', 'pass', [acquire({}), acquire({ error: 'rejected' })], models['mutex']!],
+    [
+      'a lock with two holders',
+      'violation',
+      [acquire(undefined), acquire(undefined)],
+      models['mutex']!,
+    ],
+  ])('%s: %s', async (_, verdict, calls, model = register) => {
+    const history = inSequence(...calls);
+    const online = new OnlineChecker(model);
+    for (const [input, output] of calls) {
+      online.call(1, 1, input);
+      online.return(1, output);
+    }
+    expectAll(
+      {
+        ...ofLibrary(model, history),
+        ...ofFiles(model, history),
+        ...(await ofRun(model, calls.map(returning))),
+        online: WORDS[online.finish().verdict],
+      },
+      verdict,
+    );
+  });
+
+  test.each<[string, string, Call[]]>([
+    ['an error next to a certain violation', 'violation', failing({ error: 'disk full' }, 'c')],
+    ['a missing key before a write', 'pass', [notFound, write('a'), read('a')]],
+    ['a missing key after a write', 'unknown', [write('a'), read('a'), notFound]],
+  ])('%s: %s', async (_, verdict, calls) => {
+    const model = models['cas-register']!;
+    const history = inSequence(...calls);
+    const ofScenario = await ofRun(model, calls.map(returning));
+    expectAll({ ...ofLibrary(model, history), ...ofFiles(model, history), ...ofScenario }, verdict);
+  });
+
+  test.each([
+    ['rejected', 'illegal'],
+    ['aborted', 'unknown'],
+    ['timeout', 'ok'],
+  ])('a transaction with the error %s that is read is %s', (error, verdict) => {
+    const history = inSequence(
+      [{ op: 'txn', value: [['w', 'x', 1]] }, { error }],
+      [{ op: 'txn', value: [['r', 'x', null]] }, { value: [['r', 'x', 1]] }],
+    ) as never;
+    expect(checkTransactions(rwRegisterModel, history).verdict).toBe(verdict);
+    expect(checkOperations(rwRegisterModel, history).verdict).toBe(verdict);
+  });
+});
+
+describe('equal timestamps', () => {
+  const at = (client: number, call: number, [input, output]: Call, key = 'x'): History[number] =>
+    done(client, call, call + 1, { ...input, key }, output);
+  const crossed = (first: Call, second: Call, key?: string): History => [
+    at(1, 0, write('a')),
+    at(2, 0, write('b'), key),
+    at(1, 1, first, key),
+    at(2, 1, second),
+  ];
+  /** Each client misses its own write, and many others call at the same time. */
+  const crowd = (value: string | null): History =>
+    Array.from({ length: 600 }, (_, client) => [
+      at(client, 0, write('a'), `key ${client}`),
+      at(client, 1, read(client === 300 ? value : 'a'), `key ${client}`),
+    ]).flat();
+
+  test.each<[string, string, History]>([
+    ['a client reads its own write', 'pass', [at(1, 0, write('a')), at(1, 1, read('a'))]],
+    ['another client misses it', 'pass', [at(1, 0, write('a')), at(2, 1, read(null))]],
+    ['the client misses it', 'unknown', [at(1, 0, write('a')), at(1, 1, read(null))]],
+    ['two clients agree on an order', 'pass', crossed(read('b'), read('b'))],
+    ['one of two clients must swap', 'unknown', crossed(read('b'), read('a'))],
+    ['one client sees the other key', 'pass', crossed(read('b'), read(null), 'y')],
+    ['neither client sees the other key', 'unknown', crossed(read(null), read(null), 'y')],
+    ['a long history needs no swap', 'pass', crowd('a')],
+    ['a long history needs one', 'unknown', crowd(null)],
+  ])('%s: %s', (_, verdict, history) => {
+    expectAll({ ...ofLibrary(register, history), ...ofFiles(register, history) }, verdict);
+  });
+});
+
+describe('undefined in a run', () => {
+  const writeTo = (server: string, value: string): Step => [
+    write(value)[0],
+    async (env) => void (await env.call(server, 'write', value, { timeoutMs: 100 })),
+  ];
+  const confirmed: Step = [
+    write('a')[0],
+    (env) => env.call('server', 'write', 'a').then(() => ({})),
+  ];
+  const reply: Step = [{ op: 'read' }, (env) => env.call('server', 'read', null)];
+  const own: Step = [reply[0], async (env) => await reply[1](env)];
+  const value: Step = [reply[0], async (env) => ({ value: await reply[1](env) })];
+  const lost: Step = [reply[0], (env) => env.call('client', 'read', null, { timeoutMs: 100 })];
+  const unsent = returning(write('a'));
+
+  test.each<[string, string, Step[]]>([
+    ['a reply before any write', 'pass', [reply, confirmed]],
+    ['a reply after a write', 'violation', [unsent, reply]],
+    ["the client's own result", 'unknown', [own]],
+    ['a read without an answer', 'pass', [confirmed, lost, value]],
+    [
+      'a lost write like an answered one',
+      'unknown',
+      [writeTo('server', 'a'), writeTo('client', 'b'), value],
+    ],
+    ['a lost write unlike an answered one', 'pass', [confirmed, writeTo('client', 'b'), value]],
+    [
+      'a lost write that is overwritten',
+      'pass',
+      [writeTo('client', 'b'), writeTo('server', 'a'), value],
+    ],
+  ])('%s: %s', async (_, verdict, steps) => {
+    expectAll(await ofRun(register, steps), verdict);
+  });
+
+  test('the message names the operation and the remedy', async () => {
+    const { result } = await run(linearizable(register), [
+      confirmed,
+      value,
+      returning([reply[0], undefined]),
+    ]);
+    expect(result.reason).toMatch(/^client at .*"read".* returned nothing.* NO_ANSWER/);
+  });
+});
+
+test('a sweep is vacuous only if none of its histories has a checked result', async () => {
+  const results = async (...calls: Call[]) =>
+    (await run(linearizable(register), calls.map(returning))).result;
+  const [writes, reads] = [await results(write('a')), await results(read(null))];
+  expect(writes.verdict).toBe('pass');
+  expect(summarise('recorded', [writes, writes], [], false).verdict).toBe('vacuous');
+  expect(summarise('recorded', [writes, reads], [], false).verdict).toBe('pass');
+});
+
+describe('a file', () => {
+  const foreign = (more: object, value: string): object[] =>
+    [
+      { kind: 'write', value: 'a' },
+      { kind: 'write', value: 'b', ...more },
+      { kind: 'read', result: value },
+    ].map((one, i) => Object.assign({ worker: 1, start: 2 * i, end: 2 * i + 1 }, one));
+
+  test.each<[object, string, string]>([
+    [{ error: 'disk full' }, 'a', 'pass'],
+    [{ error: 'disk full' }, 'b', 'unknown'],
+    [{ error: 'i/o timeout' }, 'b', 'pass'],
+    [{ timeout: 1 }, 'a', 'pass'],
+    [{ timeout: 1, status: 'ok' }, 'a', 'violation'],
+    [{ timeout: true, status: 'fail' }, 'b', 'violation'],
+    [{ error: 'timeout', status: 'ok' }, 'a', 'pass'],
+    [{ error: 'timeout', status: 'fail' }, 'b', 'pass'],
+  ])('with other names, a write with %j and a read of %s: %s', (more, value, verdict) => {
+    expect(ofFile(register, foreign(more, value))).toBe(verdict);
+  });
+});
