@@ -141,7 +141,6 @@ export class NewProcesses implements VariableRouter {
 
 /** Returns true if a value and its copy have no object in common. */
 function isData(value: unknown): boolean {
-  const parts = snapshotOf(value);
-  const copied = snapshotOf(copyData(value));
-  return parts?.every((part, i) => !(part instanceof Object) || part !== copied![i]) === true;
+  const [{ objects }, { objects: copied }] = [snapshotOf(value), snapshotOf(copyData(value))];
+  return objects !== undefined && [...objects.keys()].every((one) => !copied!.has(one));
 }
