@@ -1,7 +1,7 @@
 /**
- * Loads the labs of a clone like the file of `--impl`, if an edit has given them module-level state.
- * Each incarnation of a node then has its own variables. Otherwise all nodes share the built labs,
- * which is faster.
+ * Loads the labs of a clone like the file of `--impl`, if an edit has given them module-level
+ * state. Each incarnation of a node then has its own variables. Otherwise all nodes share the built
+ * labs, which is faster.
  */
 import { listVariables } from '../../common/module-variable.ts';
 import { labVariables } from '../../common/node-clone.ts';

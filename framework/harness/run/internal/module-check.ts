@@ -8,7 +8,7 @@ import { Trace, type World } from '../../../../sim/index.ts';
 import { listVariables, MAX_VARIABLES } from '../../../common/module-variable.ts';
 import { UserCodeError } from '../../../common/user-code-error.ts';
 import type { Plan } from '../../../definitions/define/plan.ts';
-import type { Run, RunOptions } from '../run-plan.ts';
+import type { Run, RunOptions } from '../run-types.ts';
 import { withConsoleIn } from '../traced-console.ts';
 import {
   hasWatchedModules,
@@ -63,7 +63,7 @@ export async function checkModuleState(
   return { ...run, result: { ...run.result, unchecked: [...(run.result.unchecked ?? []), gap] } };
 }
 
-/** Returns the reason to refuse the pass, or else the reason why it could not be checked, if any. */
+/** Returns the reason to refuse the pass, or else any reason why it could not be checked. */
 async function judgeRestarts(
   repeat: Repeat,
   uses: VariableUses,

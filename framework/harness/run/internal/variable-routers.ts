@@ -75,7 +75,8 @@ export class VariableUses implements VariableRouter {
 
 /**
  * Gives each restarted node a new evaluation of the files, as a new process would have. All other
- * code shares another new evaluation, so that this run neither sees nor changes the first one's data.
+ * code shares another new evaluation, so that this run neither sees nor changes the data of the
+ * first run.
  */
 export class NewProcesses implements VariableRouter {
   /** True if more nodes have restarted than were expected, so that the run proves nothing. */
