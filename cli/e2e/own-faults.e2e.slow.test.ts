@@ -46,8 +46,7 @@ describe('an option changes only what it names', () => {
   const searched = scenario('autoFaults: { all: false, loss: true },', COUNTS_ONCE);
 
   test.each([...OPTIONS, '--faults none'])("%s keeps the scenario's faults", async (option) => {
-    // A latency meets no message behind the partition, which makes that sweep vacuous.
-    expect((await sweep(`${isolated} ${option}`)).code).toBe(option.includes('latency') ? 2 : 0);
+    expect((await sweep(`${isolated} ${option}`)).code).toBe(0);
   });
 
   test.each(OPTIONS)('%s keeps the search', async (option) => {

@@ -65,6 +65,9 @@ export function simplifying(
   const optional = plan.faults.filter((fault) => !isPremise(fault, premises));
   const withPremises = (some: Plan['faults']): Plan['faults'] =>
     plan.faults.filter((fault) => some.includes(fault) || !optional.includes(fault));
+  // Only the default network delivers old requests after a restart, whatever its profile says.
+  const { restartCancels, ...network } = plan.network ?? {};
+  const chosen = options.profile !== undefined && restartCancels !== undefined && { network };
   return fc
     .record({
       faults: options.faults ?? thinned(optional).map(withPremises),
@@ -76,7 +79,7 @@ export function simplifying(
       profile: options.profile ?? drawn(plan.profile, simplestProfile(plan, premises)),
       streamSeed: options.streamSeed ?? drawn(plan.streamSeed, ...STREAM_SEEDS),
     })
-    .map((made) => ({ ...plan, ...made, clients: withoutIdle(made, plan) }));
+    .map((made) => ({ ...plan, ...chosen, ...made, clients: withoutIdle(made, plan) }));
 }
 
 /** Adds the plan's drivers to a test's own clients, and its other clients without operations. */
