@@ -1,9 +1,10 @@
 import { withWarnings } from '../check-result.ts';
 import type { Operation } from '../history/operation.ts';
 import type { AnyModel } from '../model/model.ts';
+import type { Ambiguity } from '../reading/doubt.ts';
 import { readHistory } from '../reading/read-history.ts';
 import { secondReadings } from '../reading/second-readings.ts';
-import { staleGuess, withoutGuesses } from '../reading/weak-guess.ts';
+import { withoutGuesses } from '../reading/weak-guess.ts';
 import { type LevelResult, withoutLevels } from './level-result.ts';
 
 /**
@@ -21,9 +22,12 @@ export function underBothReadings<
 ): R {
   let result = check(withoutGuesses(history));
   if (!Object.values(result.verdicts).includes('ok')) return result;
+  const withdrawn = (reason: LevelResult['reason'], ambiguity: Ambiguity): R =>
+    withoutLevels(result, level, () => true, { reason, ambiguity });
   const first = readHistory(model, history, isLenient);
   for (const reading of secondReadings(model, history, first, isLenient)) {
     if (reading.history === undefined) {
+      if (reading.lost !== undefined) return withdrawn('ambiguous', reading.lost);
       result = withWarnings(result, reading.warnings);
       continue;
     }
@@ -39,9 +43,6 @@ export function underBothReadings<
       : { reason, ...(ambiguity && { ambiguity }) };
     result = withoutLevels(result, level, (one) => verdicts[one] !== 'ok', cause);
   }
-  const ambiguity = first.gap ?? staleGuess(history);
-  if (ambiguity === undefined)
-    return first.isVacuous && result.verdict === 'ok' ? { ...result, isVacuous: true } : result;
-  const reason = first.gap === undefined ? 'ambiguous' : 'unreadable';
-  return withoutLevels(result, level, () => true, { reason, ambiguity });
+  if (first.gap !== undefined) return withdrawn('unreadable', first.gap);
+  return first.isVacuous && result.verdict === 'ok' ? { ...result, isVacuous: true } : result;
 }

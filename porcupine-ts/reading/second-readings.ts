@@ -6,14 +6,21 @@ import { type Ambiguity, likeliestDoubt, withStricterReadings } from './doubt.ts
 import { readHistory, type ReadHistory } from './read-history.ts';
 import { ambiguityOf, rereadings, unconfirmedWarnings, withoutGuesses } from './weak-guess.ts';
 
-/** A reading under which a history must pass too, or the warnings about an impossible one. */
+/**
+ * A reading under which a history must pass too. One without a `history` is impossible and has
+ * warnings, or is possible but `lost`, so that the history cannot pass.
+ */
 export type SecondReading<I, O> =
   | {
       readonly history: readonly Operation<I, O>[];
       /** @param involved - the indices of the operations that contradict each other */
       describe(involved: readonly number[]): Ambiguity;
     }
-  | { readonly history: undefined; readonly warnings: readonly string[] };
+  | {
+      readonly history: undefined;
+      readonly warnings: readonly string[];
+      readonly lost: Ambiguity | undefined;
+    };
 
 /**
  * Yields the history with the stricter reading of its doubtful operations, and then that of each
@@ -33,7 +40,7 @@ export function* secondReadings<S, I, O>(
   }
   for (const other of rereadings(recorded)) {
     if (other.history === undefined) {
-      yield { history: undefined, warnings: unconfirmedWarnings(other) };
+      yield { history: undefined, warnings: unconfirmedWarnings(other), lost: other.lost };
       continue;
     }
     const read = readHistory(model, other.history, isLenient);

@@ -26,6 +26,8 @@ export interface Rereading<H> {
   readonly guesses: readonly WeakGuess[];
   /** Undefined if the file is malformed under this reading, which is therefore impossible. */
   readonly history: H | undefined;
+  /** Set instead of `history` if the caller has converted the operations of a possible reading. */
+  readonly lost?: Ambiguity;
 }
 
 /** A symbol survives a copy of the metadata, but `JSON.stringify` and `structuredClone` skip it. */
@@ -81,7 +83,10 @@ export function inEveryReading<H extends History, R extends H>(
 
 /** Yields a history without each of its guesses, and then without all of them. */
 export function* rereadings<H extends History>(history: H): Generator<Rereading<H>, void> {
-  const all = guessesOf(history).filter((one) => !isStale(one, history));
+  const all = guessesOf(history);
+  const stale = all.find((one) => isStale(one, history));
+  if (stale !== undefined)
+    return yield { guesses: [stale], history: undefined, lost: lostGuess(stale) };
   for (const guesses of [...all.map((one) => [one]), ...(all.length > 1 ? [all] : [])]) {
     let second: History | undefined = history;
     for (const guess of guesses) second &&= guess.reread(second);
@@ -90,12 +95,9 @@ export function* rereadings<H extends History>(history: H): Generator<Rereading<
   }
 }
 
-/** Describes the first guess whose second reading is lost, because the caller has converted it. */
-export function staleGuess(history: History): Ambiguity | undefined {
-  const guess = guessesOf(history).find((one) => isStale(one, history));
-  if (guess === undefined) return undefined;
+function lostGuess({ lines, readings, remedy }: WeakGuess): Ambiguity {
   const cause = 'Only the first reading could be checked, because the operations were converted';
-  return { line: first(guess.lines), message: `${guess.readings}. ${cause}. ${guess.remedy}` };
+  return { line: first(lines), message: `${readings}. ${cause}. ${remedy}` };
 }
 
 /**

@@ -27,6 +27,7 @@ import {
 import { done, inSequence } from '../../porcupine-ts/testing/build-history.ts';
 import type { Env } from '../../sim/index.ts';
 import { judgeHistory } from './judge-history.ts';
+import { testProperty } from './node-property.ts';
 
 type Call = readonly [input: object, output: unknown];
 type History = readonly Operation<unknown, unknown>[];
@@ -294,6 +295,18 @@ describe('undefined in a run', () => {
       returning([reply[0], undefined]),
     ]);
     expect(result.reason).toMatch(/^client at .*"read".* returned nothing.* NO_ANSWER/);
+  });
+
+  test('a search reports a doubt that only a fault causes', async () => {
+    const scenario = scenarioOf(linearizable(register), [
+      writeTo('server', 'a'),
+      writeTo('server', 'b'),
+      reply,
+    ]);
+    const options = { seed: '1', runs: 200, autoFaults: { crash: false } };
+    await expect(testProperty(scenario, options)).rejects.toThrow(
+      'returned undefined, which may mean',
+    );
   });
 });
 

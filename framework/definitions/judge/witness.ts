@@ -8,7 +8,7 @@ import { valueText } from '../../common/value-text.ts';
 import { operationText } from './explain-violation.ts';
 import { toOperation } from '../../../porcupine-ts/history/recorded.ts';
 import { readHistory } from '../../../porcupine-ts/reading/read-history.ts';
-import { reportUnchecked, withOutputsOf } from './unchecked-results.ts';
+import { doubtFinding, reportUnchecked, withOutputsOf } from './unchecked-results.ts';
 
 /** The position of one client operation in the order in which the servers applied operations. */
 export interface Witnessed {
@@ -56,7 +56,7 @@ export function witnessed<S, I, O, C>(
     judge(run, cluster) {
       const order = orderOf(cluster);
       if (order === undefined) return undefined;
-      const history = readLines(model, run);
+      const [history, doubt] = readLines(model, run);
       const lines = byRequest(history);
       const seen = new Set<HistoryLine>();
       let state = model.init();
@@ -94,22 +94,27 @@ export function witnessed<S, I, O, C>(
         state = next;
       }
       const lost = history.find((line) => line.status === 'ok' && !seen.has(line));
-      if (lost === undefined) return undefined;
+      if (lost === undefined) return doubt;
       const message = `this operation returned, but the servers never applied it: ${text(lost)}`;
       return violation(message, `answered, but never carried out: ${kindOf(lost)}`, lost);
     },
   };
 }
 
-/** Returns the run's history with its results in the model's form, and reports unchecked ones. */
-function readLines<S, I, O>(model: Model<S, I, O>, run: FinishedRun): HistoryLine[] {
+/** Returns the run's history with its results in the model's form, and what keeps it from passing. */
+function readLines<S, I, O>(
+  model: Model<S, I, O>,
+  run: FinishedRun,
+): [HistoryLine[], Omit<Finding, 'check'> | undefined] {
   const recorded = run.history.map((line) => {
     const operation = toOperation<I, O>(line);
     return line.status === 'failed' ? { ...operation, return: undefined } : operation;
   });
   const { operations, ...doubts } = readHistory(model, recorded);
   reportUnchecked(run, run.history, doubts);
-  return withOutputsOf(operations, run.history);
+  const { gap: ambiguity } = doubts;
+  const gap = ambiguity && ({ verdict: 'unknown', reason: 'unreadable', ambiguity } as const);
+  return [withOutputsOf(operations, run.history), gap && doubtFinding(run.history, gap)];
 }
 
 /** @param kind determines the failure signature, which saved regressions contain; do not reword */
