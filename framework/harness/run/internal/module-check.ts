@@ -8,7 +8,7 @@ import { Trace, type World } from '../../../../sim/index.ts';
 import { listVariables, MAX_VARIABLES } from '../../../common/module-variable.ts';
 import { UserCodeError } from '../../../common/user-code-error.ts';
 import type { Plan } from '../../../definitions/define/plan.ts';
-import type { Run, RunOptions } from '../run-types.ts';
+import type { Run, RunOptions } from './run-types.ts';
 import { withConsoleIn } from '../traced-console.ts';
 import {
   hasWatchedModules,
