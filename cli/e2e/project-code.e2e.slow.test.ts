@@ -17,7 +17,7 @@ const TEST = 'TestInitialElection3A';
 /** The project's Raft is an unwritten skeleton, so only the reference passes. */
 async function passes(args: string): Promise<boolean> {
   const { code, err } = await run(args, { cwd });
-  expect(code, err).toBeLessThan(64);
+  if (code === 64) throw new Error(err);
   return code === 0;
 }
 

@@ -11,7 +11,7 @@ import { SeedSearch } from './seed-search.ts';
 /** Searches a scenario that calls `act` in the first run with the given strategy. */
 async function searched(
   strategy: string | undefined,
-  act: NonNullable<Scenario['run']>,
+  act: (t: Parameters<Scenario['run']>[0]) => Promise<void>,
 ): Promise<RunResult> {
   let hasActed = false;
   const scenario = defineScenario({
@@ -25,7 +25,7 @@ async function searched(
       await t.clientsDone();
       if (hasActed || t.plan.strategy !== strategy) return;
       hasActed = true;
-      await act(t, undefined);
+      await act(t);
     },
   });
   const run: Runner['run'] = (plan, how) => runPlan(scenario, plan, { ...how, host: nodeHost() });
@@ -37,7 +37,7 @@ async function searched(
 
 test('a pass has the warnings and the probes of every run', async () => {
   const result = await searched(undefined, async (t) => {
-    t.warn('the cache is cold');
+    t.warn?.('the cache is cold');
     t.world.probes.set('cold', 1);
   });
 
