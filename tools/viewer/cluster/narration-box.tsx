@@ -127,6 +127,7 @@ function FailureBox({ player, place }: FailureProps): VNode {
   const { result, shrinking } = data.about;
   const { verdict, reason = '' } = result;
   const heading = verdict === 'violation' ? 'Violation' : `Result: ${verdict}`;
+  const title = failureTitle(result);
   const { omittedFaults = 0 } = failure ?? {};
   return (
     <section class={`${place} failure`} tabIndex={0} aria-label="Failure">
@@ -139,7 +140,7 @@ function FailureBox({ player, place }: FailureProps): VNode {
         )}
       </h2>
       <p role="status">
-        {player.named(reasonText(reason))} <span class="dim">({failureTitle(result)})</span>
+        {player.named(reasonText(reason))} {title !== verdict && <span class="dim">({title})</span>}
       </p>
       {shrinking !== undefined && <p class="dim">{shrinking}</p>}
       {result.note !== undefined && <p>{player.named(result.note)}</p>}
