@@ -70,15 +70,52 @@ describe('a drain', () => {
   test('may share the elements with a concurrent one', () => {
     const withOther = (elements: string): object =>
       drain('2 :invoke :drain nil', '1 :ok :drain [1 3]', `2 :ok :drain ${elements}`);
-    const warnings = expect.stringContaining('order of its elements is not checked');
+    const warnings = expect.stringContaining('order of its elements is compared only');
     expect(withOther('[2]')).toEqual({ verdict: 'ok', warnings });
     expect(withOther('[]')).toEqual({ verdict: 'illegal', warnings });
+  });
+
+  test('does not pass next to a concurrent one if its elements are out of order', () => {
+    const others = ['2 :invoke :drain nil', '2 :ok :drain [2]'];
+    expect(drain(...others, '1 :ok :drain [3 1]').verdict).toBe('unknown');
+  });
+
+  test('may list concurrently enqueued elements in either order', () => {
+    const events = [
+      '0 :invoke :enqueue 1, 1 :invoke :enqueue 2, 0 :ok :enqueue 1, 1 :ok :enqueue 2',
+      '0 :invoke :drain nil, 1 :invoke :drain nil, 0 :ok :drain [2 1], 1 :ok :drain []',
+    ];
+    expect(check(events.join(', ').replaceAll(', ', '\n'), 'queue').verdict).toBe('ok');
   });
 
   test('may have removed elements if it timed out, but not if it failed', () => {
     const rest = ['2 :invoke :drain nil', '2 :ok :drain [3]'];
     expect(drain('1 :info :drain nil', ...rest).verdict).toBe('ok');
     expect(drain('1 :fail :drain nil', ...rest).verdict).toBe('illegal');
+  });
+});
+
+describe('times that contradict the order of the events', () => {
+  /** The file has the read's call before the write's return, which is at time 20. */
+  const log = (time: number, value: string): string =>
+    [
+      '{:process 0, :type :invoke, :f :write, :value 1, :time 10}',
+      `{:process 1, :type :invoke, :f :read, :value nil, :time ${time}}`,
+      '{:process 0, :type :ok, :f :write, :value 1, :time 20}',
+      `{:process 1, :type :ok, :f :read, :value ${value}, :time 40}`,
+    ].join('\n');
+
+  test.each([
+    [30, 'nil', 'unknown'],
+    [30, '1', 'ok'],
+    [20, 'nil', 'ok'],
+  ])('a read at time %d of %s is %s', (time, value, verdict) => {
+    expect(check(log(time, value), 'register').verdict).toBe(verdict);
+    const model = models['register']!;
+    const converted = parseHistory(log(time, value), 'jepsen', model).map((one) =>
+      Object.assign(one, { input: structuredClone(one.input) }),
+    );
+    expect(checkOperations(model, converted).verdict).toBe(verdict);
   });
 });
 

@@ -8,12 +8,13 @@ import { models } from '../models/index.ts';
 import { NIL_READ, zeroNilRead } from './counter-nil.ts';
 import { textOf } from './edn.ts';
 import { EventPairing, type LogEvent, UNNAMED_PROCESS } from './event-pairing.ts';
-import { withCompletedValues, withUnknownValues } from './jepsen-late-values.ts';
-import { expandDrains } from './jepsen-drain.ts';
+import { withCompletedValues, valueGuesses } from './jepsen-late-values.ts';
+import { drainGuesses, expandDrains } from './jepsen-drain.ts';
 import { type JepsenEvent, readJepsenEvents } from './jepsen-events.ts';
 import { inputOf, isTransactional, outputOf } from './jepsen-operation.ts';
 import { assertSupportedWorkload } from './jepsen-workloads.ts';
-import { timeWarnings } from './time-warnings.ts';
+import { timeGuesses, timeWarnings } from './time-warnings.ts';
+import { withGuesses } from '../reading/weak-guess.ts';
 import { failureIn } from '../reading/reported-failure.ts';
 
 /** The value that Jepsen's first etcd test logs in place of an unknown result. */
@@ -89,12 +90,17 @@ export function parseJepsenHistory(
   }
   const annotations = toAnnotations(others);
   const { operations } = pairing;
-  warnings.push(...timeWarnings(operations));
+  const swaps = timeWarnings(operations);
+  warnings.push(...swaps);
   const [nil] = operations.filter((one) => zeroNilRead(model, one));
   if (nil !== undefined) warnings.push({ line: events[nil.return! - 1]!.line, message: NIL_READ });
   warnings.push(...failureWarnings(ofClients, model));
   const expanded = model === queueModel ? expandDrains(operations, warnings) : operations;
-  const history = withUnknownValues(expanded, valueless, warnings);
+  const history = withGuesses(expanded, [
+    ...valueGuesses(valueless, warnings),
+    ...timeGuesses(operations, swaps),
+    ...(expanded === operations ? [] : drainGuesses(operations)),
+  ]);
   return { history, annotations, failed: pairing.failed, warnings };
 }
 

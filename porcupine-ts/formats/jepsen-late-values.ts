@@ -2,7 +2,7 @@
 import type { Operation } from '../history/operation.ts';
 import { builtInOf } from '../model/built-in.ts';
 import type { AnyModel } from '../model/model.ts';
-import { fileLineOf, withGuesses } from '../reading/weak-guess.ts';
+import { fileLineOf, type WeakGuess } from '../reading/weak-guess.ts';
 import type { HistoryWarning } from './annotated-history.ts';
 import type { JepsenEvent } from './jepsen-events.ts';
 
@@ -41,19 +41,15 @@ export function withCompletedValues(
   return { events, valueless: hasLateValues ? valueless : new Set() };
 }
 
-/** Keeps a pass from relying on the nil of the pending writes on some lines. */
-export function withUnknownValues(
-  history: History,
-  lines: ReadonlySet<number>,
-  warnings: HistoryWarning[],
-): History {
+/** Returns the guess that the pending writes on some lines have written nil, if there are any. */
+export function valueGuesses(lines: ReadonlySet<number>, warnings: HistoryWarning[]): WeakGuess[] {
   const [line] = lines;
-  if (line === undefined) return history;
+  if (line === undefined) return [];
   const readings = 'this write may have written nil, or a value that no event records';
   const remedy = 'Record the value in its :invoke or :info';
   warnings.push({ line, message: `${readings}. ${remedy}` });
   const reread = (all: History): History => all.filter((one) => !lines.has(fileLineOf(one)!));
-  return withGuesses(history, [{ lines, readings, remedy, reread }]);
+  return [{ lines, readings, remedy, reread }];
 }
 
 /** Returns true for nil, and for `[key nil]`. */

@@ -1,4 +1,5 @@
 import type { Operation } from '../history/operation.ts';
+import { isOfFile, type WeakGuess } from '../reading/weak-guess.ts';
 import type { HistoryWarning } from './annotated-history.ts';
 import type { HistoryLineMetadata } from './history-line.ts';
 
@@ -56,4 +57,41 @@ export function timeWarnings(history: readonly Operation<unknown, unknown>[]): H
   const times = new EventTimes();
   for (const operation of history) times.add(operation);
   return times.warnings();
+}
+
+/**
+ * Returns the guess that the order of a log's events is right, if their times contradict it.
+ * @param swaps - the result of {@link timeWarnings}
+ */
+export function timeGuesses(
+  operations: readonly Operation<unknown, unknown>[],
+  swaps: readonly HistoryWarning[],
+): WeakGuess[] {
+  if (swaps.length === 0 || !operations.every(hasValidTimes)) return [];
+  const lines = new Set(swaps.map(({ line }) => line!));
+  const reread: WeakGuess['reread'] = (history) => {
+    const own = new Set(history.filter((one) => isOfFile(one, { lines })));
+    const timeAt = new Map<number, number>();
+    for (const { call, return: end, metadata } of own) {
+      const { invokedUs, completedUs } = metadata as HistoryLineMetadata;
+      timeAt.set(call, invokedUs!);
+      if (end !== undefined) timeAt.set(end, completedUs!);
+    }
+    // The events exchange their positions, and those with equal times keep their order.
+    const positions = [...timeAt.keys()].sort((a, b) => a - b);
+    const byTime = positions.toSorted((a, b) => timeAt.get(a)! - timeAt.get(b)!);
+    const moved = new Map<unknown, number>(byTime.map((old, place) => [old, positions[place]!]));
+    return history.map((one) =>
+      own.has(one) ? { ...one, call: moved.get(one.call)!, return: moved.get(one.return) } : one,
+    );
+  };
+  const readings =
+    'the events may have happened in the order of the file, or in that of their times';
+  const remedy = 'If the first is right, remove the times. Otherwise, sort the events by them';
+  return [{ lines, readings, remedy, reread, isAboutTimes: true }];
+}
+
+function hasValidTimes({ return: end, metadata }: Operation<unknown, unknown>): boolean {
+  const { invokedUs, completedUs = -Infinity } = metadata as HistoryLineMetadata;
+  return invokedUs !== undefined && (end === undefined || completedUs >= invokedUs);
 }

@@ -122,10 +122,12 @@ export class StepProbe {
     if (!IMPOSSIBLE.map(stepWith).every((one) => isBareRejection(one) && one !== before)) return;
     // If the value is also a real state, the operation may reach it unless its result says that it
     // has failed. Only a result that repeats the state then shows that `step` compares the two.
-    const mayBeState = after === this.model.init() || partsOf(input).includes(after);
-    const guesses = mayBeState
-      ? []
-      : [true, false, ...partsOf(this.step(before, input, undefined))];
+    const pending = this.step(before, input, undefined);
+    const mayBeState =
+      after === this.model.init() ||
+      partsOf(input).includes(after) ||
+      (this.usesIllegal && after === pending);
+    const guesses = mayBeState ? [] : [true, false, ...partsOf(pending)];
     const isRight = (value: unknown): boolean => {
       const next = stepWith(value);
       return isAccepted(next) && !isBareRejection(next) && (!mayBeState || Boolean(value));

@@ -82,6 +82,15 @@ describe('a custom step', () => {
     expect(outcomeOf(model, [write, {}], [read, output])[0]).toBe('ok');
   });
 
+  test('may delete to null next to ILLEGAL, although its initial state is another one', () => {
+    const step = (state: unknown, input: object, output: unknown): unknown => {
+      if (input === write) return output === false ? state : null;
+      return output === undefined || output === state ? state : ILLEGAL;
+    };
+    const model: AnyModel = { name: 'file', init: () => 'text', step };
+    expect(outcomeOf(model, [write, true], [read, null])[0]).toBe('ok');
+  });
+
   test.each<[(holder: unknown) => unknown]>([
     [(holder) => [false, holder]],
     [(state) => ({ ok: false, state })],

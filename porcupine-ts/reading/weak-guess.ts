@@ -17,6 +17,8 @@ export interface WeakGuess {
   readonly remedy: string;
   /** Returns a history under the second reading, or undefined if that makes the file malformed. */
   reread(history: History): History | undefined;
+  /** True if `reread` changes only times, so that it also suits operations that were converted. */
+  readonly isAboutTimes?: boolean;
   /** True if the caller has replaced inputs or outputs, so that no second reading can be built. */
   readonly isStale?: boolean;
 }
@@ -142,6 +144,7 @@ function guessesIn({ metadata }: AnyOperation): readonly WeakGuess[] {
  * model. A second reading would put the file's unconverted operations among the converted ones.
  */
 function isStale(guess: WeakGuess, history: History): boolean {
+  if (guess.isAboutTimes === true) return false;
   if (guess.isStale === true) return true;
   return history.some(({ input, output, metadata }) => {
     const mark = (metadata as Metadata)?.[GUESSES];

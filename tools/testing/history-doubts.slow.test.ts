@@ -40,6 +40,7 @@ const WORDS = { ok: 'pass', illegal: 'violation', unknown: 'unknown' };
 /** A register that declares nothing about its operations. */
 const custom: AnyModel = {
   name: 'cell',
+  partitionKey: (input) => (input as { key: string }).key,
   init: () => null,
   step(state, input, output) {
     const { op, value } = input as { op: string; value?: unknown };
@@ -167,6 +168,13 @@ describe('the results of one client', () => {
     ['a write without a result', 'pass', [[write('a')[0], undefined], read('a')]],
     ['that write in a custom model', 'pass', [[write('a')[0], undefined], read('a')], custom],
     ['an operation without the key', 'unknown', [keyed(write('a')), read(null)]],
+    [
+      'that in a custom model',
+      'unknown',
+      [keyed(write('a')), keyed(read('a')), read(null)],
+      custom,
+    ],
+    ['a custom operation that never has a key', 'pass', [keyed(write('a')), read(null)], custom],
     [
       'an operation with another key',
       'pass',
@@ -297,13 +305,27 @@ describe('undefined in a run', () => {
     expect(result.reason).toMatch(/^client at .*"read".* returned nothing.* NO_ANSWER/);
   });
 
+  test("a doubt is reported instead of another check's exhausted budget", async () => {
+    const hasty = linearizable(custom, { name: 'hasty', maxSteps: 0 });
+    const steps = [confirmed, value, returning([reply[0], undefined])];
+    const scenario = { ...scenarioOf(hasty, steps), checks: [hasty, linearizable(register)] };
+    const { result } = await runPlan(scenario, makePlan(scenario, '1'), { host: nodeHost() });
+    expect((await run(hasty, steps)).result.reason).toContain('gave up');
+    expect(result.reason).toContain('returned nothing');
+  });
+
   test('a search reports a doubt that only a fault causes', async () => {
     const scenario = scenarioOf(linearizable(register), [
       writeTo('server', 'a'),
       writeTo('server', 'b'),
       reply,
     ]);
-    const options = { seed: '1', runs: 200, autoFaults: { crash: false } };
+    const options = {
+      seed: '1',
+      runs: 200,
+      autoFaults: { crash: false },
+      regressions: false,
+    } as const;
     await expect(testProperty(scenario, options)).rejects.toThrow(
       'returned undefined, which may mean',
     );
