@@ -63,7 +63,8 @@ async function compareSweeps(
   args: readonly string[],
   { json, ...others }: DiffCommandOptions,
 ): Promise<number> {
-  const [other] = Object.keys(others);
+  // The command sets `project` by itself.
+  const other = Object.keys(others).find((name) => name !== 'project');
   if (other !== undefined) {
     throw new UsageError(
       `--${other} cannot be used to compare sweeps, which use their saved options`,
