@@ -237,3 +237,15 @@ describe('messages share no memory', () => {
     expect(traced.map(({ payload }) => payload)).toEqual(seen);
   });
 });
+
+test('a type of message stays known after its handler has gone', async () => {
+  const world = makeWorld();
+  world.addNode('server', (env) => {
+    if (env.incarnation === 1) env.serve({ abort: () => 'ok' });
+  });
+  await world.run();
+  world.crash('server');
+  world.restart('server');
+  await world.run();
+  expect(['abort', 'Abort'].map((type) => world.network.knowsType(type))).toEqual([true, false]);
+});
