@@ -21,7 +21,13 @@ import { fieldsNote, JsonLine, LAYOUT_ADVICE } from './json-fields.ts';
 import { isNestedDeeper, MAX_DEPTH } from './limits.ts';
 import { LineOrder } from './line-order.ts';
 import { type Lines, type NumberedLine, numberedLines } from './lines.ts';
-import { codeOf, failureIn, FILE_ADVICE, mayHaveWritten } from '../reading/reported-failure.ts';
+import {
+  codeOf,
+  failureIn,
+  FILE_ADVICE,
+  mayHaveWritten,
+  withoutEcho,
+} from '../reading/reported-failure.ts';
 import { outcomeOfFailure } from '../reading/outcomes.ts';
 import { builtInOf } from '../model/built-in.ts';
 import { isRecord, type OperationShape, type Shapes } from '../model/shape.ts';
@@ -137,7 +143,7 @@ export class LineReader {
       return { operation: { ...operation, return: undefined }, counts: true };
     if (operation.return === undefined || !read.counts) return read;
     const isWrite = mayHaveWritten(this.model, operation.input, operation.output);
-    const reportedFailure = failureOf(line, operation.output, shape.output, isWrite);
+    const reportedFailure = failureOf(line, operation, shape.output, isWrite);
     if (!isWrite) {
       if (reportedFailure !== undefined)
         Object.assign(operation.metadata as object, { reportedFailure });
@@ -191,14 +197,15 @@ export class LineReader {
 /** Returns the part of a line that reports a failure for which the model has no result. */
 function failureOf(
   line: JsonLine,
-  output: unknown,
+  { input, output }: Operation<unknown, unknown>,
   used: OperationShape['output'],
   isWrite: boolean,
 ): unknown {
   // A logger writes its level, which is no outcome, into `type`.
   const usual = line.fields['type'] === 'info' ? { ...NOT_FAILURES, type: true } : NOT_FAILURES;
   // The operation lacks the fields next to the output, and may lack some of those in it.
-  for (const fields of [line.fields['output'], line.fields]) {
+  const result = isWrite ? withoutEcho(line.fields['output'], input) : line.fields['output'];
+  for (const fields of [result, line.fields]) {
     const failure = failureIn(fields, fields === line.fields ? usual : isWrite ? {} : used);
     if (failure === undefined) continue;
     const code = codeOf(failure);

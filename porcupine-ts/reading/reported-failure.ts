@@ -40,6 +40,18 @@ export function failureIn(output: unknown, used: Fields): unknown {
   return undefined;
 }
 
+/**
+ * Returns a result without the parts that repeat the value that its operation writes. A store may
+ * return the job `{status: 'failed'}` that it has saved, which reports no failure of the write.
+ */
+export function withoutEcho(output: unknown, input: unknown): unknown {
+  const { value: written } = input as Fields;
+  if (output === written) return undefined;
+  if (written === undefined || !isRecord(output) || output instanceof Error) return output;
+  const echo: Fields = isRecord(written) ? written : { result: written };
+  return Object.fromEntries(Object.entries(output).filter(([name, part]) => part !== echo[name]));
+}
+
 /** Returns the number of a status such as 201 or "201 Created". */
 export function statusCodeOf(status: unknown): number | undefined {
   if (typeof status === 'number') return status;

@@ -4,6 +4,7 @@ import { defineScenario, linearizable } from '../../framework/authoring/core.ts'
 import type { Check } from '../../framework/definitions/define/check.ts';
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { checkHistory } from '../../framework/definitions/judge/check-history.ts';
+import { asSingleRun } from '../../framework/definitions/judge/demands.ts';
 import { consistent } from '../../framework/definitions/judge/levels.ts';
 import { readHistoryFile } from '../../framework/definitions/judge/read-history-file.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
@@ -49,6 +50,15 @@ const custom: AnyModel = {
   },
 };
 
+/** A register whose writes return nothing. */
+const strict: AnyModel = {
+  ...custom,
+  step: (state, input, output) =>
+    'value' in (input as object) && output !== undefined
+      ? ILLEGAL
+      : custom.step(state, input, output),
+};
+
 const jsonl = (lines: readonly object[]): string =>
   lines.map((one) => JSON.stringify(one)).join('\n');
 
@@ -82,7 +92,7 @@ function ofFiles(model: AnyModel, history: History): Record<string, string> {
       input,
       output,
     })),
-    ...(model !== custom && {
+    ...(model.name !== custom.name && {
       flat: inLayout(({ clientId: client, call, return: end, input, output }) =>
         Object.assign({ client, call, return: end, output }, input),
       ),
@@ -130,7 +140,7 @@ function expectAll(verdicts: Record<string, string>, verdict: string): void {
   expect(verdicts).toEqual(Object.fromEntries(Object.keys(verdicts).map((one) => [one, verdict])));
 }
 
-const write = (value: string, output: unknown = {}): Call => [{ op: 'write', value }, output];
+const write = (value: unknown, output: unknown = {}): Call => [{ op: 'write', value }, output];
 const read = (value: unknown): Call => [{ op: 'read' }, { value }];
 const failing = (output: unknown, value: string): Call[] => [
   write('a'),
@@ -143,7 +153,9 @@ const returning = ([input, output]: Call): Step => [
 ];
 
 const acquire = (output: unknown): Call => [{ op: 'acquire' }, output];
-const keyed = ([input, output]: Call): Call => [{ ...input, key: 'k' }, output];
+const keyed = ([input, output]: Call, key = 'k'): Call => [{ ...input, key }, output];
+const job = { status: 'failed' };
+const silent: Call = [write('a')[0], undefined];
 const notFound: Call = [{ op: 'read' }, { error: 'key not found' }];
 
 describe('the results of one client', () => {
@@ -167,6 +179,8 @@ describe('the results of one client', () => {
     ['that read in a custom model', 'unknown', [write('a'), [{ op: 'read' }, undefined]], custom],
     ['a write without a result', 'pass', [[write('a')[0], undefined], read('a')]],
     ['that write in a custom model', 'pass', [[write('a')[0], undefined], read('a')], custom],
+    ['a repeated write that must have no result', 'pass', [silent, silent, read('a')], strict],
+    ['the key "undefined"', 'pass', [keyed(write('a')), keyed(read(null), 'undefined')]],
     ['an operation without the key', 'unknown', [keyed(write('a')), read(null)]],
     [
       'that in a custom model',
@@ -214,6 +228,16 @@ describe('the results of one client', () => {
     const history = inSequence(...calls);
     const ofScenario = await ofRun(model, calls.map(returning));
     expectAll({ ...ofLibrary(model, history), ...ofFiles(model, history), ...ofScenario }, verdict);
+  });
+
+  test.each<[string, string, Call[]]>([
+    ['a word that is read', 'pass', [write('rejected', 'rejected'), read('rejected')]],
+    ['a flag that is lost', 'violation', [write('a'), write(false, false), read('a')]],
+    ['a job that is read', 'pass', [write(job, { ...job, version: 2 }), read(job)]],
+    ['a job next to an error', 'pass', [write(job, { ...job, error: 'timeout' }), read(null)]],
+  ])('a write that repeats %s: %s', async (_, verdict, calls) => {
+    const { result } = await run(linearizable(register), calls.map(returning));
+    expectAll({ ...ofLibrary(register, inSequence(...calls)), scenario: result.verdict }, verdict);
   });
 
   test.each([
@@ -341,7 +365,25 @@ test('a sweep is vacuous only if none of its histories has a checked result', as
   expect(summarise('recorded', [writes, reads], [], false).verdict).toBe('pass');
 });
 
+test('one run is vacuous if all of its reads have failed', async () => {
+  const steps = [write('a'), [{ op: 'read' }, { error: 'internal' }] as const].map(returning);
+  expect(asSingleRun((await run(linearizable(register), steps)).result).verdict).toBe('vacuous');
+  const writes = await run(linearizable(register), steps.slice(0, 1));
+  expect(asSingleRun(writes.result).verdict).toBe('pass');
+});
+
 describe('a file', () => {
+  test('may have a write that repeats a word for a failure', () => {
+    const lost = [
+      { op: 'write', value: 'pending', output: 'pending' },
+      { op: 'read', output: { value: null } },
+    ];
+    const lines = lost.map((one, i) =>
+      Object.assign({ client: 1, call: 2 * i, return: 2 * i + 1 }, one),
+    );
+    expect(ofFile(register, lines)).toBe('violation');
+  });
+
   const foreign = (more: object, value: string): object[] =>
     [
       { kind: 'write', value: 'a' },
