@@ -250,9 +250,10 @@ function runKilled(line: string, target: RegExp, count = 1): void {
 describe.each([FOLDERS[0][0], 'init kv'])('the set of files of %s', (line) => {
   const namesIn = (folder: string): string[] =>
     fs.readdirSync(at(folder), { recursive: true, encoding: 'utf8' }).toSorted();
+  // This comes first, because `init` may have to build the library, which a full disk would stop.
+  beforeEach(async () => void (await faultlab(`${line} whole`)));
   const expectRepeat = async (): Promise<void> => {
     expect((await faultlab(`${line} new`)).code).toBe(0);
-    await faultlab(`${line} whole`);
     expect(namesIn('new')).toEqual(namesIn('whole'));
     expect(fs.readdirSync(cwd).filter((name) => name.includes('unfinished'))).toEqual([]);
   };
