@@ -17,7 +17,7 @@ import {
   type SharedVariable,
   type VariableRouter,
 } from '../watched-module.ts';
-import { NewProcesses, VariableUses } from './variable-routers.ts';
+import { NewProcesses, VariableUses, type Exceptions } from './variable-routers.ts';
 
 type RunOnce = (plan: Plan, options: RunOptions) => Promise<Run>;
 
@@ -29,7 +29,15 @@ interface RoutedRun<Router> {
 }
 
 /** Runs the plan again. Each restarted node gets its own variables, except those that are kept. */
-type Repeat = (isKept: (variable: SharedVariable) => boolean) => Promise<RoutedRun<NewProcesses>>;
+type Repeat = (
+  isKept: Exceptions['isKept'],
+  withoutSetup?: Exceptions['withoutSetup'],
+) => Promise<RoutedRun<NewProcesses>>;
+
+/** The reason to refuse a pass, or else any reason why some variables could not be checked. */
+type Outcome =
+  | { readonly refusal: string }
+  | { readonly gap: string | undefined; readonly variables?: readonly SharedVariable[] };
 
 /**
  * Runs a plan, and repeats it if its pass may depend on a variable.
@@ -53,22 +61,51 @@ export async function checkModuleState(
   const repeat = repeater(runOnce, options.replayPlan?.() ?? plan, options, uses);
   // The user has already seen the output of the code.
   const outcome = await withConsoleIn(new Trace('off'), () =>
-    judgeRestarts(repeat, uses).catch((error: unknown) => ({
+    judgeRestarts(repeat, uses).catch((error: unknown): Outcome => ({
       gap: `the run could not be repeated: ${String(error).split('\n')[0]}`,
     })),
   );
   if ('refusal' in outcome) throw new UserCodeError(outcome.refusal);
   if (outcome.gap === undefined) return run;
-  const gap = `whether a crash may reset ${listVariables(uses.suspects())}, because ${outcome.gap}`;
+  const { variables = uses.suspects() } = outcome;
+  const gap = `whether a crash may reset ${listVariables(variables)}, because ${outcome.gap}`;
   return { ...run, result: { ...run.result, unchecked: [...(run.result.unchecked ?? []), gap] } };
 }
 
-/** Returns the reason to refuse the pass, or else any reason why it could not be checked. */
-async function judgeRestarts(
+/**
+ * Repeats the run with real restarts. A new process cannot get an object that `setup` has changed.
+ * But `setup` often only resets that object, and the run is then the same without its change.
+ */
+async function judgeRestarts(repeat: Repeat, uses: VariableUses): Promise<Outcome> {
+  const real = await repeat(() => false);
+  const uncopied = uses.suspects().filter((one) => real.router.ofSetup.has(one));
+  if (real.run.result.verdict !== 'pass' || uncopied.length === 0)
+    return await judgeRepetition(real, repeat, uses);
+
+  const control = behaviourOf(await repeat(() => true));
+  const onlyReset: SharedVariable[] = [];
+  for (const variable of uncopied.slice(0, MAX_VARIABLES)) {
+    // The run may be impossible without the object, as when a check needs it.
+    const without = await repeat(() => true, [...onlyReset, variable]).catch(() => undefined);
+    if (without?.run.result.verdict === 'pass' && behaviourOf(without) === control)
+      onlyReset.push(variable);
+  }
+  if (onlyReset.length > 0) {
+    const withoutSetup: Repeat = (isKept) => repeat(isKept, onlyReset);
+    const outcome = await judgeRepetition(await withoutSetup(() => false), withoutSetup, uses);
+    if ('refusal' in outcome || outcome.gap !== undefined) return outcome;
+  }
+  const variables = uncopied.filter((one) => !onlyReset.includes(one));
+  const gap = 'setup() has stored an object or a function there, which cannot be copied';
+  return { gap: variables.length > 0 ? gap : undefined, variables };
+}
+
+/** @param real the repetition in which no variable was kept */
+async function judgeRepetition(
+  real: RoutedRun<NewProcesses>,
   repeat: Repeat,
   uses: VariableUses,
-): Promise<{ readonly refusal: string } | { readonly gap: string | undefined }> {
-  const real = await repeat(() => false);
+): Promise<Outcome> {
   const { verdict, checkTitle = verdict, reason = '' } = real.run.result;
   if (verdict === 'pass') return { gap: undefined };
   if (verdict !== 'violation' && verdict !== 'crash') return { gap: `the run is then ${verdict}` };
@@ -109,11 +146,11 @@ async function findCulprit(
 function repeater(runOnce: RunOnce, plan: Plan, options: RunOptions, uses: VariableUses): Repeat {
   const observers = { trace: undefined, metrics: undefined, recordCalls: undefined };
   const unobserved = { ...options, ...observers, attach: undefined };
-  return async (isKept) => {
+  return async (isKept, withoutSetup = []) => {
     // The repetition may have more restarts than the first run.
     for (let restarts = uses.restarted.size; ; restarts *= 2) {
       const newRouter = (world: World): NewProcesses =>
-        new NewProcesses(world, uses, restarts, isKept);
+        new NewProcesses(world, uses, restarts, { isKept, withoutSetup });
       const repeated = await runRouted(runOnce, plan, unobserved, newRouter);
       if (!repeated.router.isShortOfCopies) return repeated;
     }

@@ -73,6 +73,14 @@ export class VariableUses implements VariableRouter {
   }
 }
 
+/** The exceptions to the real restarts of a repeated run. */
+export interface Exceptions {
+  /** Returns true for a variable that shall survive a crash. */
+  readonly isKept: (variable: SharedVariable) => boolean;
+  /** The variables that the nodes shall find as if `setup` had not used them. */
+  readonly withoutSetup: readonly SharedVariable[];
+}
+
 /**
  * Gives each restarted node a new evaluation of the files, as a new process would have. All other
  * code shares another new evaluation, so that this run neither sees nor changes the data of the
@@ -87,6 +95,8 @@ export class NewProcesses implements VariableRouter {
   private readonly isReset: (node: RunningNode, variable: SharedVariable) => boolean;
   private readonly shared: ModuleCopy;
   private readonly unused: ModuleCopy[];
+  /** The cells that only `setup` sees. */
+  private readonly discarded: ModuleCopy;
   private readonly copies = new Map<RunningNode, ModuleCopy>();
   /** The variables that `setup` uses, each with its content before that. */
   private readonly beforeSetup = new Map<SharedVariable, Snapshot>();
@@ -94,13 +104,12 @@ export class NewProcesses implements VariableRouter {
   /**
    * @param restarts the number of evaluations to prepare. The top level of a file may read the
    *   host's files, so it cannot run inside a node
-   * @param isKept returns true for a variable that shall survive a crash
    */
   constructor(
     world: World,
     uses: VariableUses,
     restarts: number,
-    isKept: (variable: SharedVariable) => boolean,
+    { isKept, withoutSetup }: Exceptions,
   ) {
     const evaluate = (): ModuleCopy => new Map([...uses.modules].flatMap((one) => [...one.copy()]));
     this.world = world;
@@ -111,6 +120,8 @@ export class NewProcesses implements VariableRouter {
       !isKept(one);
     this.shared = evaluate();
     this.unused = Array.from({ length: restarts }, evaluate);
+    const spare = withoutSetup.length > 0 ? evaluate() : undefined;
+    this.discarded = new Map(withoutSetup.map((one) => [one, spare!.get(one)!]));
   }
 
   cellOf(variable: SharedVariable): Cell {
@@ -118,6 +129,7 @@ export class NewProcesses implements VariableRouter {
     const shared = this.shared.get(variable);
     if (shared === undefined) return variable;
     if (user !== 'setup') this.passOnSetup();
+    else if (this.discarded.has(variable)) return this.discarded.get(variable)!;
     else if (!this.beforeSetup.has(variable))
       this.beforeSetup.set(variable, snapshotOf(shared.value));
     if (typeof user === 'string' || !this.isReset(user, variable)) return shared;
