@@ -60,3 +60,19 @@ test('runs of a million events do not end the default search before its first fa
 
   expect(runs).toBe(20);
 });
+
+test.each([
+  ['has just started', 100_000, undefined, 1000, false],
+  ['is half done', 2, undefined, 2000, false],
+  ['has most of its runs left', 10, undefined, 2000, true],
+  ['has most of its time left', undefined, 60_000, 2000, true],
+  ['would end during their warm-up', undefined, 3000, 2000, false],
+])('more threads for a search that %s', (_, runs, durationMs, usedMs, needsHelp) => {
+  const clock = vi.spyOn(ThreadTime.prototype, 'look').mockReturnValue(usedMs);
+  onTestFinished(() => clock.mockRestore());
+  const budget = budgetOf(runs, durationMs, {});
+
+  spend(budget);
+
+  expect(budget.needsHelp).toBe(needsHelp);
+});
