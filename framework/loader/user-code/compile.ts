@@ -2,7 +2,12 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BuildOptions, BuildResult, formatMessages, Message, Plugin } from 'esbuild';
-import { bundleBody, type BundleText, type RunScript } from '../../nodejs/load/bundle-body.ts';
+import {
+  bundleBody,
+  type Body,
+  type BundleText,
+  type RunScript,
+} from '../../nodejs/load/bundle-body.ts';
 import { NODE_DEFINES } from '../../nodejs/runtime/global-names.ts';
 import { faultlabImportsIn } from './internal/faultlab-imports.ts';
 import { UserCodeError } from '../../common/user-code-error.ts';
@@ -117,6 +122,13 @@ export function bundleOf({ outputFiles, metafile }: BuildResult<Options>, folder
 }
 
 /**
+ * The compiled function of each bundle. A sweep of a lab loads one bundle for each test, and V8
+ * would optimize each new copy from the start. The function has no state, because every evaluation
+ * creates the module's variables again.
+ */
+const bodies = new WeakMap<Bundle, () => Body>();
+
+/**
  * Turns a bundle into code that can be evaluated for each node.
  * @param name the path as the user typed it
  * @param runnerFor returns the function that runs the bundle's script under a file name
@@ -133,9 +145,12 @@ export async function compileBundle(
   const provided = await importAll(bundle, name, modules);
   const hash = shortHash(code);
   const filename = `bundle-${hash}.js`;
-  const body = bundleBody(bundle, runnerFor(bundle, filename), (toFunction) =>
-    toFunction('function (module, exports, require)', code),
-  );
+  const body =
+    bodies.get(bundle) ??
+    bundleBody(bundle, runnerFor(bundle, filename), (toFunction) =>
+      toFunction('function (module, exports, require)', code),
+    );
+  bodies.set(bundle, body);
   const require = (module: string): unknown => provided.get(module);
   const evaluate = (): Record<string, unknown> => {
     const module = { exports: {} as Record<string, unknown> };

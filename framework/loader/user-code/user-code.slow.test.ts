@@ -6,6 +6,8 @@ import { packs } from '../../../scenarios/catalogue.ts';
 import { Registry } from '../../pack/registry.ts';
 import { userModules } from '../../../scenarios/node-catalogue.ts';
 import { packageFile } from '../../common/node-package-file.ts';
+import { onScript } from '../../nodejs/load/bundle-script.ts';
+import { BundleCache, withBundleCache } from './internal/node-compile.ts';
 import { loadUserCode, type UserCode } from './node-user-code.ts';
 import { Fixture } from '../load/node-fixture.ts';
 
@@ -24,6 +26,20 @@ const load = (name: string, text: string): Promise<UserCode> =>
   loadUserCode(fileOf(name, text), userModules);
 const open = (impl: string, scenario = 'kv/reliable-put'): Promise<Fixture> =>
   Fixture.open(registry, { scenario, impl, overrides: {} }, userModules);
+
+test('a cached bundle is compiled once, and its loads share no variable', async () => {
+  const file = fileOf('counter.ts', 'let count = 0;\nexport const next = () => ++count;');
+  const cache = new BundleCache();
+  let scripts = 0;
+  onScript(() => scripts++);
+  const next = async (): Promise<number> => {
+    const code = await withBundleCache(cache, () => loadUserCode(file, userModules));
+    return (code.load()['next'] as () => number)();
+  };
+
+  expect([await next(), await next()]).toEqual([1, 1]);
+  expect(scripts).toBe(1);
+});
 
 test.each([
   [`import fs from 'node:fs';\nexport const a = fs;`, /cannot import "node:fs"[^]*user\.ts:1:15/],
