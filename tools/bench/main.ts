@@ -82,6 +82,7 @@ addBenchmark(
 )
   .option('--build <folder>', 'measure another built copy of Faultlab, such as an earlier release')
   .option('--only <text>', 'use only the bugs whose group or name contains this text');
+addBenchmark('vitest', "time the README's property and an empty test", () => import('./vitest.ts'));
 addBenchmark('cluster', 'time the attempts of withCluster', () => import('./cluster.ts'));
 addBenchmark(
   'properties',
