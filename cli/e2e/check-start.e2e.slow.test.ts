@@ -59,6 +59,7 @@ test('check loads the checker and its output code, but not the simulator', () =>
     /^(sim|kvsrv|raft|framework(?!\/(go|nodejs)\/)|scenarios)\//.test(url),
   );
   expect([...new Set(heavy)].toSorted()).toEqual([
+    'framework/common/decode-lines.ts',
     'framework/common/file-error.ts',
     'framework/common/node-destination.ts',
     'framework/common/node-make-folder.ts',
@@ -84,6 +85,8 @@ test('check loads the checker and its output code, but not the simulator', () =>
     'framework/harness/experiment/fault-options.ts',
     'framework/harness/experiment/settings.ts',
     'framework/loader/user-code/node-inputs.ts',
+    'framework/loader/user-code/node-project.ts',
+    'framework/loader/user-code/node-source-text.ts',
     'framework/loader/workers/node-idle-threads.ts',
     'framework/report/export/shiviz-regexp.ts',
     'framework/report/fold.ts',
