@@ -2,7 +2,9 @@
 import { expect, test } from 'vitest';
 import type { Env } from '../../../sim/index.ts';
 import type { AutoFaults } from '../../definitions/define/auto-faults.ts';
+import { delayMs } from '../../definitions/define/combined-faults.ts';
 import { defineScenario, type Scenario } from '../../definitions/define/scenario.ts';
+import { openPlan } from '../../definitions/define/stored-plan.ts';
 import { aimedEntries } from '../../definitions/define/tolerance.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
@@ -78,6 +80,15 @@ test('an old request reaches a restarted server, unless the network cancels it',
   expect(failed(await singleRuns(register(false), 'lab-reliable'))).toEqual([]);
 });
 
+test('a plan of 0.21.0 keeps the network that cancels old requests', async () => {
+  const scenario = register(false);
+  const { network: _, ...stored } = failed(await singleRuns(scenario))[0]!.plan;
+  const { plan, old } = openPlan(scenario, { ...stored, faultlab: '0.21.0' });
+
+  expect(old).toBeUndefined();
+  expect((await runnerOf(scenario).run(plan, {})).result.verdict).toBe('pass');
+});
+
 test.for<AutoFaults>([{ maxFaults: 1 }, { crash: false }])(
   'with %j, no late request meets a restart',
   async (autoFaults) => {
@@ -123,6 +134,22 @@ test.for([true, false])('a copy arrives after each later write (disk: %s)', asyn
   expect(failed(await singleRuns(lock(false, hasDisk)))).toHaveLength(1);
   expect(failed(await singleRuns(lock(true, hasDisk)))).toEqual([]);
   expect(failed(await singleRuns(lock(false, hasDisk, { maxMs: 50 })))).toEqual([]);
+});
+
+test('a copy that follows another fault stays within maxMs and maxFaults', async () => {
+  const scenario = lock(true, true, { crash: true, maxMs: 150, maxFaults: 2 });
+  const seconds = new SecondFaults(await singlesOf(scenario));
+  const delaysMs: number[] = [];
+  for (let i = 0; i < 200; i++) {
+    for (const { plan } of await seconds.runs(i, { seed: '1' }, runnerOf(scenario))) {
+      expect(aimedEntries(plan)).toHaveLength(2);
+      if (plan.faults.length > 0) delaysMs.push(...plan.overrides.map(delayMs));
+    }
+  }
+
+  // A late message at each end of an outage prolongs it.
+  expect(Math.max(...delaysMs)).toBeGreaterThan(10);
+  expect(Math.max(...delaysMs)).toBeLessThan(150 / 2);
 });
 
 test('the copies that a long run leaves out are named', async () => {
