@@ -32,6 +32,12 @@ test.each([
   expect(await passes(`${args} --impl reference`)).toBe(true);
 });
 
+test("verify runs the project's code in each of its ways", async () => {
+  const { code, out } = await run(`verify ${TEST}`, { cwd });
+
+  expect([code, out]).toEqual([0, expect.stringContaining('crash  in a main thread')]);
+});
+
 test('a suite without --lab has only the labs of the project', async () => {
   expect((await run('suite --jobs 1 --bail --json', { cwd })).out).toMatch(
     /^.*TestInitialElection3A/,
