@@ -54,6 +54,20 @@ describe('an option changes only what it names', () => {
     expect((await sweep(`${searched} ${option} --faults none`)).code).toBe(0);
   });
 
+  test('a row has the seeds of its own sweep, and says if it is not searched', async () => {
+    const script = "async run(t) { await t.clientsDone(); t.restart('s'); },";
+    const scripted = scenario(script, COUNTS_ONCE);
+    const compare = async (file: string): Promise<string> =>
+      (await run(`sweep ${file} --vary disk=lossy --jobs 1 --bail`, { cwd })).out;
+
+    expect(await compare(scripted)).toMatch(/seeds 1\.\.100\n[^]*faults not tried/);
+    expect(await compare(searched)).toContain('seeds 1..10\n');
+  });
+
+  test('a sweep without a search may have more shards than a search has seeds', async () => {
+    expect((await run(`sweep ${isolated} --shard 1/20 --jobs 1`, { cwd })).code).toBe(0);
+  });
+
   test('a named fault applies to every run of the search', async () => {
     const slow = scenario(
       'autoFaults: { all: false, duplicate: true },',
