@@ -60,6 +60,13 @@ test.each([['docs/defining-systems.md', 'examples/quorum-store.ts']])(
   },
 );
 
+test('docs/properties.md quotes its check of recovery from a test', () => {
+  const [sample] = /^cluster\.heal\(\);[^`]*/m.exec(read('docs/properties.md'))!;
+  const source = read('tools/testing/node-faults-for.slow.test.ts');
+
+  expect(source.replaceAll(/^ +/gm, '')).toContain(sample);
+});
+
 test('docs/properties.md quotes an invariant, and lists every field of the states', () => {
   const section = read('docs/properties.md').split('## State your own invariants')[1]!;
   const [, sample = ''] = /```ts\n.*\n\n([^]*?)```/.exec(section)!;
