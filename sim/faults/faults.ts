@@ -199,16 +199,6 @@ export class Faults {
     return [...this.idle];
   }
 
-  /** Ids of the actions that started but selected no node or never reached their crash point. */
-  get unmatchedTargets(): readonly string[] {
-    const hasMissed = (action: FaultAction): boolean =>
-      action.kind === 'crash-point' ||
-      targetsOf(action).some(({ target }) => nodesOf(target).length === 0);
-    return this.started
-      .filter((one) => this.idle.has(one.id) && hasMissed(one))
-      .map(({ id }) => id);
-  }
-
   /** Ends all active faults and cancels the scheduled ones. */
   heal(): void {
     this.healCount++;

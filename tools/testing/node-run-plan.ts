@@ -137,6 +137,5 @@ function abandonedRun(scenario: Scenario, plan: Plan, finding: Finding): Run {
     `${scenario.name} seed ${plan.seed}: ${finding.message}\n${finding.stack!.split('\n')[0]}`,
   );
   const killed = killedRun(scenario, plan.seed, { kind: 'killed', finding, plan, wallMs: 0 });
-  const lost = { unmatchedTargets: [], picture: undefined, healedMs: undefined };
-  return { ...killed, ...lost, plan, nodes: [], nodeIds: [], isIdle: false };
+  return { ...killed, plan, nodes: [], nodeIds: [] };
 }

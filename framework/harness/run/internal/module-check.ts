@@ -1,82 +1,33 @@
-/**
- * Refuses a pass that depends on a module-level variable surviving a crash.
- *
- * In the run that the user sees, all code shares the variables, because a scenario's file is also
- * its test. If a restarted node finds one changed, the plan is run again with real restarts.
- */
-import { Trace, type World } from '../../../../sim/index.ts';
+/** Decides from repeated runs whether a pass depends on a module-level variable. */
+import type { World } from '../../../../sim/index.ts';
 import { listVariables, MAX_VARIABLES } from '../../../common/module-variable.ts';
-import { UserCodeError } from '../../../common/user-code-error.ts';
-import type { Plan } from '../../../definitions/define/plan.ts';
-import type { Run, RunOptions } from './run-types.ts';
-import { withConsoleIn } from '../traced-console.ts';
-import {
-  hasWatchedModules,
-  releaseRouter,
-  routeVariables,
-  type SharedVariable,
-  type VariableRouter,
-} from '../watched-module.ts';
-import { NewProcesses, VariableUses, type Exceptions } from './variable-routers.ts';
-
-type RunOnce = (plan: Plan, options: RunOptions) => Promise<Run>;
+import type { SharedVariable } from '../watched-module.ts';
+import type { Run } from './run-types.ts';
+import type { Exceptions, NewProcesses, VariableUses } from './variable-routers.ts';
 
 /** A run, with the world and the router of its last execution. */
-interface RoutedRun<Router> {
+export interface RoutedRun<Router> {
   readonly run: Run;
   readonly world: World;
   readonly router: Router;
 }
 
 /** Runs the plan again. Each restarted node gets its own variables, except those that are kept. */
-type Repeat = (
+export type Repeat = (
   isKept: Exceptions['isKept'],
   withoutSetup?: Exceptions['withoutSetup'],
 ) => Promise<RoutedRun<NewProcesses>>;
 
 /** The reason to refuse a pass, or else any reason why some variables could not be checked. */
-type Outcome =
+export type Outcome =
   | { readonly refusal: string }
   | { readonly gap: string | undefined; readonly variables?: readonly SharedVariable[] };
-
-/**
- * Runs a plan, and repeats it if its pass may depend on a variable.
- * @throws UserCodeError if the repetition fails
- */
-export async function checkModuleState(
-  plan: Plan,
-  options: RunOptions,
-  runOnce: RunOnce,
-): Promise<Run> {
-  // A caller that limits the events looks for a failure, and does not report a pass.
-  if (!hasWatchedModules() || options.maxEvents !== undefined) return await runOnce(plan, options);
-  const { run, router: uses } = await runRouted(
-    runOnce,
-    plan,
-    options,
-    (world) => new VariableUses(world),
-  );
-  if (run.result.verdict !== 'pass' || uses.suspects().length === 0) return run;
-
-  const repeat = repeater(runOnce, options.replayPlan?.() ?? plan, options, uses);
-  // The user has already seen the output of the code.
-  const outcome = await withConsoleIn(new Trace('off'), () =>
-    judgeRestarts(repeat, uses).catch((error: unknown): Outcome => ({
-      gap: `the run could not be repeated: ${String(error).split('\n')[0]}`,
-    })),
-  );
-  if ('refusal' in outcome) throw new UserCodeError(outcome.refusal);
-  if (outcome.gap === undefined) return run;
-  const { variables = uses.suspects() } = outcome;
-  const gap = `whether a crash may reset ${listVariables(variables)}, because ${outcome.gap}`;
-  return { ...run, result: { ...run.result, unchecked: [...(run.result.unchecked ?? []), gap] } };
-}
 
 /**
  * Repeats the run with real restarts. A new process cannot get an object that `setup` has changed.
  * But `setup` often only resets that object, and the run is then the same without its change.
  */
-async function judgeRestarts(repeat: Repeat, uses: VariableUses): Promise<Outcome> {
+export async function judgeRestarts(repeat: Repeat, uses: VariableUses): Promise<Outcome> {
   const real = await repeat(() => false);
   const uncopied = uses.suspects().filter((one) => real.router.ofSetup.has(one));
   if (real.run.result.verdict !== 'pass' || uncopied.length === 0)
@@ -141,48 +92,6 @@ async function findCulprit(
     if (run.result.verdict === 'pass') return suspect;
   }
   return undefined;
-}
-
-function repeater(runOnce: RunOnce, plan: Plan, options: RunOptions, uses: VariableUses): Repeat {
-  const observers = { trace: undefined, metrics: undefined, recordCalls: undefined };
-  const unobserved = { ...options, ...observers, attach: undefined };
-  return async (isKept, withoutSetup = []) => {
-    // The repetition may have more restarts than the first run.
-    for (let restarts = uses.restarted.size; ; restarts *= 2) {
-      const newRouter = (world: World): NewProcesses =>
-        new NewProcesses(world, uses, restarts, { isKept, withoutSetup });
-      const repeated = await runRouted(runOnce, plan, unobserved, newRouter);
-      if (!repeated.router.isShortOfCopies) return repeated;
-    }
-  };
-}
-
-/** @param newRouter is called for each execution of the plan, before its `setup` */
-async function runRouted<Router extends VariableRouter>(
-  runOnce: RunOnce,
-  plan: Plan,
-  options: RunOptions,
-  newRouter: (world: World) => Router,
-): Promise<RoutedRun<Router>> {
-  let last: Omit<RoutedRun<Router>, 'run'> | undefined;
-  try {
-    const run = await runOnce(plan, {
-      ...options,
-      attach(world) {
-        last = { world, router: newRouter(world) };
-        routeVariables(world, last.router);
-        options.attach?.(world);
-      },
-      judging(check, stall) {
-        // Another run of this thread may have started in the meantime.
-        routeVariables(last!.world, last!.router);
-        options.judging?.(check, stall);
-      },
-    });
-    return { run, ...last! };
-  } finally {
-    releaseRouter(last?.router);
-  }
 }
 
 /** Summarizes everything that the nodes of a run have sent, stored, returned or published. */
