@@ -6,7 +6,7 @@ import { CheckTable } from '../../framework/definitions/define/check-table.ts';
 import type { Implementation } from '../../framework/definitions/define/implementation.ts';
 import type { JsonObject, Plan } from '../../framework/definitions/define/plan.ts';
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
-import type { RunResult } from '../../framework/definitions/judge/result.ts';
+import type { FailureDetails, RunResult } from '../../framework/definitions/judge/result.ts';
 import type { ViolationClass } from '../../framework/definitions/define/verdict.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { storedCheckName } from '../../framework/definitions/define/stored-check-names.ts';
@@ -121,6 +121,6 @@ export async function findDiscrepancies(scenario: Scenario, test: BrokenCase): P
   ];
 }
 
-function describeResult({ verdict, class: kind, check, reason }: RunResult): string {
+function describeResult({ verdict, class: kind, check, reason }: FailureDetails): string {
   return [verdict, kind, check, reason].filter((part) => part !== undefined).join(', ');
 }

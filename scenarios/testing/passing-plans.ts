@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import type { Plan } from '../../framework/definitions/define/plan.ts';
-import type { RunResult } from '../../framework/definitions/judge/result.ts';
+import type { RunMeasurements } from '../../framework/definitions/judge/result.ts';
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import type { CodeUnderTest } from '../../tools/testing/node-code-under-test.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
@@ -9,7 +9,7 @@ import { runScenario } from '../../tools/testing/run-scenario.ts';
 export class ActivityTotals {
   private readonly totals = new Map<string, number>();
 
-  add({ faults, profile }: Plan, { activity, operations }: RunResult): void {
+  add({ faults, profile }: Plan, { activity, operations }: RunMeasurements): void {
     const kinds = Object.fromEntries(faults.map(({ kind }) => [`fault ${kind}`, 1]));
     const counts = { ...activity, ...kinds, [`profile ${profile}`]: 1, operations };
     for (const [what, count] of Object.entries(counts)) {

@@ -5,7 +5,7 @@
 import { createHook } from 'node:async_hooks';
 import { setTimeout } from 'node:timers';
 import { isDebugged } from '../../framework/nodejs/load/is-debugged.ts';
-import type { RunResult } from '../../framework/definitions/judge/result.ts';
+import type { RunIdentity, RunResult } from '../../framework/definitions/judge/result.ts';
 import { signatureOf } from '../../framework/definitions/define/verdict.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import { runningNode } from '../../framework/nodejs/running-node.ts';
@@ -30,7 +30,7 @@ const RESOURCES: readonly (readonly [type: RegExp, name: string])[] = [
  * Returns true for a run that was ended at a limit of time or memory. Such a run has no digest, and
  * repeating it takes seconds.
  */
-export function isAbandoned({ digest }: RunResult): boolean {
+export function isAbandoned({ digest }: RunIdentity): boolean {
   return digest === '';
 }
 

@@ -4,7 +4,7 @@
  */
 import type { ProbeBound } from '../define/check.ts';
 import { demand, MANY_RUNS, type Demand, type Quota } from './demands.ts';
-import type { RunResult } from './result.ts';
+import type { RunMeasurements, RunResult } from './result.ts';
 
 /** The coverage that a scenario requires of its runs. */
 export interface CoverageBounds {
@@ -31,7 +31,7 @@ export function probeGap({ name, within }: ProbeBound): string {
 }
 
 /** Returns the number of messages to which `atLeast: { messages }` refers. */
-export function sentWithoutReplies({ messages, sent = 0, replies = 0 }: RunResult): number {
+export function sentWithoutReplies({ messages, sent = 0, replies = 0 }: RunMeasurements): number {
   return messages ?? sent - replies;
 }
 

@@ -1,4 +1,4 @@
-import { isAsExpected, type RunResult } from './result.ts';
+import { isAsExpected, type FailureDetails } from './result.ts';
 import type { Verdict } from '../define/verdict.ts';
 import { INTERNAL_ERROR } from '../define/check-class.ts';
 import { isUsage } from '../../common/usage-error.ts';
@@ -22,7 +22,7 @@ export function worstExitCode(codes: readonly number[]): number {
 }
 
 /** Returns the exit code for a run, which is 0 if the run ended as its scenario expects. */
-export function exitCodeOf(result: RunResult): number {
+export function exitCodeOf(result: FailureDetails): number {
   if (result.check === INTERNAL_ERROR) return ExitCode.internal;
   return isAsExpected(result) ? ExitCode.asExpected : exitCodeOfVerdict(result.verdict);
 }

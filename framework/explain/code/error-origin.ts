@@ -1,5 +1,5 @@
 /** Finds the statement at which an error started, before any code caught or wrapped it. */
-import type { RunResult } from '../../definitions/judge/result.ts';
+import type { FailureDetails } from '../../definitions/judge/result.ts';
 import {
   isNormalReturn,
   isThrow,
@@ -13,7 +13,7 @@ import { HANDOVER_EVENTS } from './judged-result.ts';
 /** Returns the last step before a run's error, and its line if that is a later one. */
 export function errorOrigin(
   graph: DependencyGraph,
-  { event = -1, stack }: RunResult,
+  { event = -1, stack }: FailureDetails,
 ): Pick<CitedStep, 'step' | 'line'> | undefined {
   const { files, sites } = graph.recording;
   const last = graph.index.at(event);

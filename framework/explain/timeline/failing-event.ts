@@ -1,5 +1,5 @@
 /** Describes what a node did in the event in which a run has failed. */
-import type { RunResult } from '../../definitions/judge/result.ts';
+import type { FailureDetails } from '../../definitions/judge/result.ts';
 import { TICK_LABEL } from '../../../sim/machine/lab-invariant.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 import { isNodeStart } from '../trace/run-index.ts';
@@ -10,7 +10,7 @@ import { resultText, type Fact, type Past } from './fact.ts';
 
 /** Returns the fact of the failing event, unless one of `facts` already shows that event. */
 export function failingEventFacts(
-  { event = -1, verdict, check, place, subject }: RunResult,
+  { event = -1, verdict, check, place, subject }: FailureDetails,
   past: Past,
   exchanges: Exchanges,
   facts: readonly Fact[],

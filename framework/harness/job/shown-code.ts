@@ -1,5 +1,5 @@
 /** Decides whether a report, an answer or a page shows the code of a run. */
-import { isAsExpected, type RunResult } from '../../definitions/judge/result.ts';
+import { isAsExpected, type FailureDetails } from '../../definitions/judge/result.ts';
 import type { FixtureInfo } from './job.ts';
 
 /** The checks of the body of a user's property, which can fail although the lab is correct. */
@@ -15,7 +15,11 @@ export const BODY_CHECKS = {
  * `examples/` that a known bug has edited.
  * @param isAsked true if the user has asked about the code or its state, as with `--event`
  */
-export function showsCode(info: FixtureInfo, result: RunResult, isAsked: boolean = false): boolean {
+export function showsCode(
+  info: FixtureInfo,
+  result: FailureDetails,
+  isAsked: boolean = false,
+): boolean {
   if (info.isEditedSolution === true) return isAsked;
   if (info.codeHash !== undefined && info.hasOnlyInvariants !== true) return true;
   const hasFailed =

@@ -1,5 +1,5 @@
 import type { ExpectedFailure } from '../../definitions/files/regression-file.ts';
-import type { RunResult } from '../../definitions/judge/result.ts';
+import type { FailureDetails } from '../../definitions/judge/result.ts';
 import { signatureOf } from '../../definitions/define/verdict.ts';
 
 /** Parts of Faultlab's error messages, as files up to 0.9.0 store them and as they read today. */
@@ -45,7 +45,7 @@ const REWORDED_ERRORS: readonly (readonly [stored: string, current: string])[] =
  */
 export function compareWithSaved(
   saved: ExpectedFailure,
-  { verdict, signature, check = '', reason = '' }: RunResult,
+  { verdict, signature, check = '', reason = '' }: FailureDetails,
 ): 'same failure' | 'same check' | 'different' {
   if (saved.verdict !== verdict) return 'different';
   // A file has the message if it was saved before the check reported a kind.

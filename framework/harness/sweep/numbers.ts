@@ -1,5 +1,5 @@
 /** Names every number that a run records, for `--measure` and `--csv`. */
-import type { RunResult } from '../../definitions/judge/result.ts';
+import type { RunMeasurements } from '../../definitions/judge/result.ts';
 import type { Measurements, Percentiles } from '../../definitions/measure/measurements.ts';
 import { quantitiesOf, quantity, timeOf, type Quantity } from './quantities.ts';
 
@@ -16,7 +16,7 @@ const COUNTERS: ReadonlyMap<string, readonly [key: string, label: string]> = new
 export const WAIT_KEY = 'overallWaitMs';
 
 /** Lists a run's usual quantities, its other percentiles, totals, counters and longest wait. */
-export function numbersOf(result: RunResult): Quantity[] {
+export function numbersOf(result: RunMeasurements): Quantity[] {
   const { measured, activity, counts = {}, longestWait } = result;
   const fixed = [
     ...(measured === undefined ? [] : [...quantitiesOf(measured), ...detailsOf(measured)]),

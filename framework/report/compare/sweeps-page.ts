@@ -1,4 +1,4 @@
-import type { RunResult } from '../../definitions/judge/result.ts';
+import type { FailureDetails } from '../../definitions/judge/result.ts';
 import {
   type EndedSweep,
   worstVerdict,
@@ -141,7 +141,7 @@ function failure(group: FailureGroup, { summary, folders }: SweepOnPage): Markup
   </div> `;
 }
 
-function storyTable({ story = [] }: RunResult): Markup | undefined {
+function storyTable({ story = [] }: FailureDetails): Markup | undefined {
   if (story.length === 0) return undefined;
   return html`<div class="scroll">
     <table>

@@ -3,7 +3,7 @@ import type { Plan } from '../../definitions/define/plan.ts';
 import { parseRegression, type Regression } from '../../definitions/files/regression-file.ts';
 import { packageFile } from '../../common/node-package-file.ts';
 import { readText } from '../../common/node-read-text.ts';
-import type { RunResult } from '../../definitions/judge/result.ts';
+import type { FailureDetails } from '../../definitions/judge/result.ts';
 import { portableCode, portablePath, withFaultsPath } from '../../loader/load/node-code-paths.ts';
 import { withTags, withUnstored } from '../../definitions/define/stored-values.ts';
 import { makeFolder } from '../../common/node-make-folder.ts';
@@ -49,7 +49,7 @@ export function writeRegression(
 export function updateRegression(
   file: string,
   plan: Plan,
-  { verdict, signature = '' }: RunResult,
+  { verdict, signature = '' }: FailureDetails,
 ): void {
   const before = parseRegression(readText(file), file);
   writeRegression(file, { ...before, plan, expected: { verdict, signature } });

@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import type { Histogram, MetricsData } from '../../../sim/index.ts';
-import type { RunResult } from '../../definitions/judge/result.ts';
+import type { RunMeasurements } from '../../definitions/judge/result.ts';
 import { MetricsTables, thinned } from './metrics-tables.ts';
 import { clean, cut, padded, widthOf } from '../fold.ts';
 import { seconds, shortMs } from './run.ts';
@@ -41,7 +41,7 @@ const SPARKLINE_BUCKETS = 44;
 /** Formats a run's metrics as tables that fit into 80 columns. */
 export function metricsLines(
   data: MetricsData,
-  { simMs }: RunResult,
+  { simMs }: RunMeasurements,
   { measured, byClient = {} }: Pick<Overview, 'measured' | 'byClient'> = {},
 ): string[] {
   const tables = new MetricsTables(data);

@@ -1,7 +1,11 @@
 /** Helps to tell whether a failure comes from the graded lab, or from one on which it runs. */
 import { componentsIn, type Authorship } from '../authorship.ts';
 import { gradedTests, type GradedTest } from '../grading.ts';
-import { isAsExpected, type RunResult } from '../../../framework/definitions/judge/result.ts';
+import {
+  isAsExpected,
+  type RunResult,
+  type RunVerdict,
+} from '../../../framework/definitions/judge/result.ts';
 import { projectSolution } from '../../../framework/loader/user-code/node-project.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
@@ -20,7 +24,7 @@ export function gradeLine({ name, labs, reference = [] }: GradeJob, part?: strin
 }
 
 /** An inconclusive run is not a pass, but it proves no bug either. */
-function hasFailed(result: RunResult): boolean {
+function hasFailed(result: RunVerdict): boolean {
   return !isAsExpected(result) && result.verdict !== 'unknown';
 }
 

@@ -3,7 +3,7 @@
  * `servers is not iterable`, and would quote the recorder's version of it.
  */
 import { propertyValue, types } from '../../../common/introspection.ts';
-import type { RunResult } from '../../../definitions/judge/result.ts';
+import type { FailureDetails } from '../../../definitions/judge/result.ts';
 import { UNWINDING_EVENTS } from '../../../definitions/recording/recording.ts';
 
 /** The name under which instrumented code expects a `Frame`. */
@@ -19,7 +19,7 @@ const REWRITTEN = new RegExp(
  * the user's code has seen, gets `…` in place of the expression.
  * @param event the number of the running event
  */
-export function restoreMessage(value: unknown, event: number, original?: RunResult): void {
+export function restoreMessage(value: unknown, event: number, original?: FailureDetails): void {
   if (!types.isNativeError(value)) return;
   const message = propertyValue(value, 'message');
   if (typeof message !== 'string' || !message.includes(RECORDER)) return;
