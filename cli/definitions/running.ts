@@ -54,8 +54,8 @@ export function addSweep(root: Command): void {
     .option(
       '--vary <name=a,b,c>',
       'print a table with one row per value (repeatable). All rows run the same 10 seeds, or the ' +
-        'default seeds of your own scenario. The name is an option such as servers, loss, faults, ' +
-        'disk, impl or bug, or a parameter of --set. ' +
+        'default seeds of your own scenario. The name is an option such as servers, loss, ' +
+        'faults, disk, impl or bug, or a parameter of --set. ' +
         'Write none for no fault or bug, reference for the built-in code, and s0+s1 for two nodes',
       collect,
     )

@@ -326,13 +326,13 @@ describe('the files of a saved run', () => {
       untilMs: atMs + 50,
     }));
     writeFileSync(join(cwd, 'faults.json'), JSON.stringify(faults));
-    await faultlab('run lock/chaos --seed 3 --faults faults.json', { cwd });
+    const { code } = await faultlab('run lock/chaos --seed 3 --faults faults.json', { cwd });
     const file = join(cwd, '.faultlab', 'lock', 'chaos', '3', 'plan.json');
     const plan = JSON.parse(readFileSync(file, 'utf8')) as { faults: { node: string[] }[] };
 
     expect(plan.faults.map(({ node }) => Array.isArray(node))).toEqual([true, true, true]);
     expect(plan.faults.flatMap(({ node }) => node)).not.toEqual([]);
-    expect(await faultlab(`replay ${file} --until 0`, { cwd })).toMatchObject({ code: 0, err: '' });
+    expect(await faultlab(`replay ${file} --until 0`, { cwd })).toMatchObject({ code, err: '' });
   });
 
   test('an edited plan is a different run, not nondeterminism', async () => {

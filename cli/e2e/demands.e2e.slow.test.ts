@@ -399,7 +399,7 @@ test('a body of withCluster need not make any operation', async () => {
   expect(await inTest(idle)).toBe(PASS);
 });
 
-/** The fields in which two seeds of 0.21.0 reported their gaps, and the verdicts of that release. */
+/** The fields in which two seeds of 0.21.0 reported their gaps, and that release's verdicts. */
 const STORED: readonly (readonly [
   first: object,
   second: object,

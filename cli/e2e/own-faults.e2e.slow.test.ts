@@ -23,7 +23,8 @@ function scenario(fields: string, client: string): string {
     export default defineScenario({ name: 's${files}', description: 'a counter', ${fields}
       setup(t) {
         t.addNode('s', (env) => { let count = 0; env.serve({ add: () => ++count }); });
-        t.addClient('c', async (env) => { const add = () => env.call('s', 'add', null); ${client} });
+        t.addClient('c', async (env) => {
+          const add = () => env.call('s', 'add', null); ${client} });
       },
     });`,
   );

@@ -49,7 +49,8 @@ export function expandDrains(
     const isAlone = nextEvent === end;
     if (!isAlone && elements.length > 1) {
       const message =
-        'this drain overlaps other calls, so the order of its elements is compared only with that of their enqueues';
+        'this drain overlaps other calls, so the order of its elements is compared ' +
+        'only with that of their enqueues';
       warnings.push({ line, message });
     }
     return [...elements, null].map((value: unknown, place) => {

@@ -2,6 +2,7 @@
 // pending, so that a violation is certain. A pass must then also hold under the stricter readings.
 
 import type { Operation } from '../history/operation.ts';
+import type { RecordedOperation } from '../history/recorded.ts';
 import { shown } from '../model/excerpt.ts';
 import type { AnyModel } from '../model/model.ts';
 import { describeUnread, type UnreadResult } from './unchecked.ts';
@@ -32,18 +33,11 @@ export type ReadOperation = AnyOperation & { readonly hasNoEffect?: boolean };
 export type Described = Pick<AnyOperation, 'input' | 'metadata'>;
 
 /** The fields of an operation's metadata that a parser or a run sets for the checker. */
-export interface Evidence {
+export interface Evidence extends Pick<RecordedOperation, 'undefinedFrom' | 'gaveUp'> {
   readonly line?: number;
   readonly invokedUs?: number;
   /** The field, in the output or next to it, that reports a failure which the model ignores. */
   readonly reportedFailure?: unknown;
-  /**
-   * Set if the operation returned undefined after a call was answered. It is `reply` if undefined
-   * was that call's reply, and `client` if the client's own code has chosen the result.
-   */
-  readonly undefinedFrom?: 'reply' | 'client';
-  /** The timestamp at which a pending operation returned undefined, with no call answered. */
-  readonly gaveUp?: number;
 }
 
 export function evidenceOf({ metadata }: Pick<AnyOperation, 'metadata'>): Evidence {
@@ -78,7 +72,8 @@ function isOfRun(operation: Described): boolean {
 export function unreadMessage(operation: Described, unread: UnreadResult): string {
   const remedy = isOfRun(operation)
     ? 'Return the result, with null for an absent value, or NO_ANSWER if the client has given up'
-    : 'Record the result, with null for an absent value, or make the operation pending if it had no reply';
+    : 'Record the result, with null for an absent value, or make the operation pending if ' +
+      'it had no reply';
   return `${describeUnread(unread)}. ${remedy}`;
 }
 

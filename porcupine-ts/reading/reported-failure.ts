@@ -10,8 +10,9 @@ type Fields = Readonly<Record<string, unknown>>;
 const ERROR_FIELD = /^(err|error|exception|failed|aborted|timed_?out)$/i;
 const TIMEOUT_FLAG = /^timed_?out$/i;
 const STATUS_FIELD = /^(ok|success|acquired|granted|applied|committed|status|result|type|code)$/i;
+const PENDING_WORD = /^(info|pending|unknown)$/i;
 const FAILURE_WORD =
-  /^(info|pending|unknown)$|^err|error|fail|timed?.?out|reject|refus|abort|denied|unavail|.leader|conflict/i;
+  /^err|error|fail|timed?.?out|reject|refus|abort|denied|unavail|.leader|conflict/i;
 const HTTP_CODE = /^[1-5]\d\d\b/;
 
 /** Says how a file records the two meanings that a failure can have. */
@@ -70,7 +71,8 @@ function reportsFailure(name: string, value: unknown): boolean {
 }
 
 function isFailureStatus(value: unknown): boolean {
-  return value === false || (typeof value === 'string' && FAILURE_WORD.test(value));
+  if (typeof value !== 'string') return value === false;
+  return PENDING_WORD.test(value) || FAILURE_WORD.test(value);
 }
 
 /** Returns the error code or flag in a result of {@link failureIn}. */

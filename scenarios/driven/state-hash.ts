@@ -33,9 +33,9 @@ const lists = new WeakMap<object, ListHash>();
 
 /**
  * Continues a hash with the items of a growing list. The hash at the start of the list differs
- * between reads, because fields such as `commitIndex` precede it. But FNV-1a combines characters only
- * with the low bits of that hash, and merely multiplies the high bits. So one running hash is stored
- * for each value of the low bits, and an item in ASCII is hashed at most 128 times.
+ * between reads, because fields such as `commitIndex` precede it. But FNV-1a combines characters
+ * only with the low bits of that hash, and merely multiplies the high bits. So one running hash is
+ * stored for each value of the low bits, and an item in ASCII is hashed at most 128 times.
  */
 class ListHash {
   private readonly items: readonly unknown[];

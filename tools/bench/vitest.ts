@@ -11,7 +11,9 @@ const ROUNDS = 5;
 const EMPTY_TEST = "import { test } from 'vitest';\ntest('nothing', () => {});\n";
 
 /** Vitest would transform a linked package, whereas Node.js loads an installed one directly. */
-const CONFIG = String.raw`export default { test: { server: { deps: { external: [/\/dist\//] } } } };`;
+const CONFIG = String.raw`export default {
+  test: { server: { deps: { external: [/\/dist\//] } } },
+};`;
 
 /** The time of a whole command, in s. */
 interface Cost {

@@ -101,7 +101,7 @@ export function witnessed<S, I, O, C>(
   };
 }
 
-/** Returns the run's history with its results in the model's form, and what keeps it from passing. */
+/** Returns the run's history with its results in the model's form, and any doubt about it. */
 function readLines<S, I, O>(
   model: Model<S, I, O>,
   run: FinishedRun,

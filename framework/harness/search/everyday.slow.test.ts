@@ -1,4 +1,4 @@
-/** Tests the parts of the search that everyday protocols need, each with a wrong and a correct twin. */
+/** Tests the search on everyday protocols, each with a wrong and a correct version. */
 import { expect, test } from 'vitest';
 import type { Env } from '../../../sim/index.ts';
 import type { AutoFaults } from '../../definitions/define/auto-faults.ts';
@@ -246,7 +246,7 @@ test('all strategies accept such a node, also with faults that precede it', asyn
   expect(search).not.toHaveProperty('failedRun');
 });
 
-test('a round tries over ten workloads, each with the premises that were drawn with it', async () => {
+test('a round tries over ten workloads, each with its own premises', async () => {
   const scenario = defineScenario({
     name: 'workloads',
     description: 'each plan has its own number',

@@ -88,7 +88,7 @@ function movedEntries(path: string): string[] {
     .filter((name) => stamps.has(name) && stamps.get(name) === stampOf(join(path, name)));
 }
 
-/** Returns a string that a rename leaves as it is, but that any edit of a file or folder changes. */
+/** Returns a string that a rename keeps, but that any edit of a file or folder changes. */
 function stampOf(path: string): string {
   const stats = fs.lstatSync(path);
   if (!stats.isDirectory()) return `${stats.size} ${stats.mtimeMs}`;

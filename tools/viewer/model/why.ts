@@ -14,7 +14,7 @@ export interface Visit {
 export interface TracedValue extends NamedValue {
   /** True if the line has read the value, and false if it has computed it. */
   readonly isRead: boolean;
-  /** The step that produced a value which was read, or which a call has returned. Undefined if it was not recorded. */
+  /** The step that produced a value which was read or returned. Undefined if not recorded. */
   readonly source: GraphStep | undefined;
 }
 

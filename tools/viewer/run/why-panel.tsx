@@ -132,7 +132,8 @@ function ValueLink({
   text,
 }: LinkProps): VNode {
   if (source === undefined) return <>{text}</>;
-  const question = `Why ${namedValuesText([{ name, value: isRead ? (old ?? value) : value }], VALUE_ROOM)}?`;
+  const asked = { name, value: isRead ? (old ?? value) : value };
+  const question = `Why ${namedValuesText([asked], VALUE_ROOM)}?`;
   const ask = (event: MouseEvent): void => {
     event.stopPropagation();
     app.ask(step, { step: source, question });
