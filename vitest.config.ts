@@ -34,13 +34,13 @@ const scaled = [
   'cli/e2e/demo.e2e.slow.test.ts',
   'examples/gallery/gallery.test.ts',
   'scenarios/{recovery,regressions/regressions,worse-faults}.slow.test.ts',
-  'framework/go/{record/library,wasm/observers}.slow.test.ts',
+  'tools/go/{record/library,wasm/observers}.slow.test.ts',
   'framework/harness/search/twins.slow.test.ts',
   '{sim,porcupine-ts/online}/memory.slow.test.ts',
 ];
 
 const build = './cli/bootstrap.mjs';
-const cleanUpGo = './framework/go/testing/node-temporary.ts';
+const cleanUpGo = './tools/go/testing/node-temporary.ts';
 const currentBuild = './tools/test-support/current-build.ts';
 
 /** The test timeout in ms. It only ends hung tests, and must never expire on a busy machine. */

@@ -2,7 +2,7 @@ import { Command, CommanderError } from 'commander';
 import { ExitCode, exitCodeOfError } from '../framework/definitions/judge/exit-code.ts';
 import { visible } from '../framework/report/fold.ts';
 import { VERSION } from '../framework/common/version.ts';
-import { onBuildProgress } from '../framework/go/build/node-build-progress.ts';
+import { onBuildProgress } from '../tools/go/build/node-build-progress.ts';
 import { addBugs } from './definitions/bugs.ts';
 import { addCheck, addVerify } from './definitions/checking.ts';
 import { addDiff, addPlay, addReplay, addShrink, addView } from './definitions/debugging.ts';

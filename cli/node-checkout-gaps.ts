@@ -20,7 +20,7 @@ import {
 import { readSource } from '../framework/loader/user-code/node-source-text.ts';
 
 /** The folders whose code always comes from the running Faultlab. */
-const SHARED = ['scenarios', 'sim', 'porcupine-ts', 'framework'];
+const SHARED = ['scenarios', 'sim', 'porcupine-ts', 'framework', 'tools/go'];
 
 const MAX_LISTED = 20;
 

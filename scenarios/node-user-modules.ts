@@ -1,4 +1,4 @@
-import { isGoCode } from '../framework/go/wasm/node-loader.ts';
+import { isGoCode } from '../tools/go/wasm/node-loader.ts';
 import type { CodeLoader, UserModules } from '../framework/loader/user-code/node-user-code.ts';
 import { vitestForBundle } from '../framework/loader/user-code/node-vitest-module.ts';
 import { systemNames } from './node-system-names.ts';
@@ -7,7 +7,7 @@ const goLoader: CodeLoader = {
   takes: isGoCode,
   async load(path, wanted, log) {
     // Imported on demand, because most runs have no Go code and the import is slow.
-    const { loadGo } = await import('../framework/go/wasm/node-load.ts');
+    const { loadGo } = await import('../tools/go/wasm/node-load.ts');
     const { watchRaft } = await import('./lab3-raft/node-go-watch.ts');
     return await loadGo(path, watchRaft, wanted, log);
   },

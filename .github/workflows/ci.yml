@@ -45,7 +45,7 @@ jobs:
             command: npm test
           - suite: slow
             node: 22
-            command: npm run test:slow -- --exclude 'framework/go/**'
+            command: npm run test:slow -- --exclude 'tools/go/**'
           - suite: browser
             node: 24
             command: npm run site && FAULTLAB_CHROMIUM=$(command -v google-chrome) npm run test:browser
@@ -112,7 +112,7 @@ jobs:
           go-version: ${{ matrix.go }}
           cache: false
       - run: npm ci --no-audit --no-fund
-      - run: npm run test:slow -- framework/go tools/grade/go cli/e2e/course- cli/e2e/edit-loop cli/e2e/go. cli/e2e/shared-options
+      - run: npm run test:slow -- tools/go tools/grade/go cli/e2e/course- cli/e2e/edit-loop cli/e2e/go. cli/e2e/shared-options
 
   go-tools:
     name: go with Delve and the race detector
@@ -152,7 +152,7 @@ jobs:
           cache: false
       - run: npm ci --no-audit --no-fund
       - run: npm run build
-      - run: node cli/faultlab.js test framework/go/testing/processes --lab 3A --count 3
+      - run: node cli/faultlab.js test tools/go/testing/processes --lab 3A --count 3
 
   # Simulated Node.js builds on the host's own modules, which differ between versions.
   nodejs:

@@ -56,7 +56,7 @@ test('check loads the checker and its output code, but not the simulator', () =>
   // The help text may load a few small modules, such as the lists of option values and system
   // names.
   const heavy = loaded.filter((url) =>
-    /^(sim|kvsrv|raft|framework(?!\/(go|nodejs)\/)|scenarios)\//.test(url),
+    /^(sim|kvsrv|raft|framework(?!\/nodejs\/)|scenarios)\//.test(url),
   );
   expect([...new Set(heavy)].toSorted()).toEqual([
     'framework/common/decode-lines.ts',

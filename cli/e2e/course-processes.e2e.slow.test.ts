@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, describe, expect, test } from 'vitest';
-import { findModule } from '../../framework/go/build/node-module.ts';
-import { readTestSuite } from '../../framework/go/course/node-test-suite.ts';
-import { edited, hasGo, processTests } from '../../framework/go/testing/node-solutions.ts';
-import { tracedModule, withFiles } from '../../framework/go/testing/node-solutions.ts';
+import { findModule } from '../../tools/go/build/node-module.ts';
+import { readTestSuite } from '../../tools/go/course/node-test-suite.ts';
+import { edited, hasGo, processTests } from '../../tools/go/testing/node-solutions.ts';
+import { tracedModule, withFiles } from '../../tools/go/testing/node-solutions.ts';
 import { MAIN, run } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-processes-'));

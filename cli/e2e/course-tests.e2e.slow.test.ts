@@ -10,14 +10,14 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import type { TestResult } from '../../framework/go/course/node-test-runner.ts';
+import type { TestResult } from '../../tools/go/course/node-test-runner.ts';
 import {
   courseTests,
   edited,
   hasGo,
   tracedModule,
   withFiles,
-} from '../../framework/go/testing/node-solutions.ts';
+} from '../../tools/go/testing/node-solutions.ts';
 import { run } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-course-'));

@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, describe, expect, test } from 'vitest';
-import { whyNoRaceDetector } from '../../framework/go/build/node-toolchain.ts';
-import { findDelve } from '../../framework/go/course/node-debug.ts';
-import { hasGo, processTests, tracedModule } from '../../framework/go/testing/node-solutions.ts';
+import { whyNoRaceDetector } from '../../tools/go/build/node-toolchain.ts';
+import { findDelve } from '../../tools/go/course/node-debug.ts';
+import { hasGo, processTests, tracedModule } from '../../tools/go/testing/node-solutions.ts';
 import { run, start } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-tools-'));

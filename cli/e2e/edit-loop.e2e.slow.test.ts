@@ -11,7 +11,7 @@ import {
   fixedLeader,
   hasGo,
   withFiles,
-} from '../../framework/go/testing/node-solutions.ts';
+} from '../../tools/go/testing/node-solutions.ts';
 import { EXAMPLES, run, start } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-loop-'));

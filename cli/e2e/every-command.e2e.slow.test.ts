@@ -25,7 +25,7 @@ const COMMANDS: readonly (readonly [line: string, exitCode: number, output: RegE
   ['explore raft/quiet --messages 1 --jobs 1', 0, /pass/],
   ['verify kv/reliable-put', 0, /pass  in a main thread/],
   ['suite --lab 3A --jobs 1', 0, /TestInitialElection3A/],
-  // The tests of framework/go/ run this command on a solution, which needs Go.
+  // The tests of tools/go/ run this command on a solution, which needs Go.
   ['test no-such-folder', 64, /no-such-folder/],
   ['play --no-open --out playground.html', 0, /playground\.html/],
   ['init kv my-kv', 0, /^Created in my-kv/],

@@ -10,7 +10,7 @@ import {
   solutions,
   unlockedServer,
   withFiles,
-} from '../../framework/go/testing/node-solutions.ts';
+} from '../../tools/go/testing/node-solutions.ts';
 import { run, start } from '../testing/built-command.ts';
 
 test.skipIf(!hasGo)('grade says what fails first, and writes nothing there', async () => {

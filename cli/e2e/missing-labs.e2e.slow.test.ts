@@ -7,8 +7,8 @@ import {
   hasGo,
   unlockedServer,
   withFiles,
-} from '../../framework/go/testing/node-solutions.ts';
-import { temporaryFolder } from '../../framework/go/testing/node-temporary.ts';
+} from '../../tools/go/testing/node-solutions.ts';
+import { temporaryFolder } from '../../tools/go/testing/node-temporary.ts';
 import type { Grade } from '../../tools/grade/grade-rows.ts';
 import { EXAMPLES, run, start } from '../testing/built-command.ts';
 

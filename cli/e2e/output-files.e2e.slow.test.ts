@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { Command } from 'commander';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { courseTests, hasGo } from '../../framework/go/testing/node-solutions.ts';
+import { courseTests, hasGo } from '../../tools/go/testing/node-solutions.ts';
 import { program } from '../main.ts';
 import { zipOf } from '../testing/archives.ts';
 import { MAIN, run, start, type Outcome } from '../testing/built-command.ts';

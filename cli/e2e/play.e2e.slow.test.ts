@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { fixedLeader, hasGo, withFiles } from '../../framework/go/testing/node-solutions.ts';
+import { fixedLeader, hasGo, withFiles } from '../../tools/go/testing/node-solutions.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import {
   CONFIG_ID,

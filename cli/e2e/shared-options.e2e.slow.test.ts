@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { courseTests, hasGo, withFiles } from '../../framework/go/testing/node-solutions.ts';
+import { courseTests, hasGo, withFiles } from '../../tools/go/testing/node-solutions.ts';
 import { run, type Outcome } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-options-'));

@@ -1,8 +1,8 @@
 /** The loop of `--watch`, which repeats a command after each change of the user's files. */
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
-import { findRoots } from '../../framework/go/build/node-module.ts';
-import { isGoCode } from '../../framework/go/wasm/node-loader.ts';
+import { findRoots } from '../../tools/go/build/node-module.ts';
+import { isGoCode } from '../../tools/go/wasm/node-loader.ts';
 import { reportEdit } from '../../framework/loader/user-code/node-inputs.ts';
 import { userFile } from '../../framework/loader/user-code/node-user-code.ts';
 import { clean, visible } from '../../framework/report/fold.ts';

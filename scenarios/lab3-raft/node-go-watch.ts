@@ -1,4 +1,4 @@
-import type { WatchInvariants } from '../../framework/go/wasm/raft-fields/invariant-watch.ts';
+import type { WatchInvariants } from '../../tools/go/wasm/raft-fields/invariant-watch.ts';
 import { problemOf } from '../../framework/harness/run/check-condition.ts';
 import { checkClasses } from '../check-classes.ts';
 import { Watch } from './invariants/watch.ts';

@@ -223,13 +223,15 @@ function edgesOf(texts: ReadonlyMap<string, string>): [file: string, target: str
 }
 
 /**
- * Finds an import cycle between the parts of the core or of framework/, such as `sim/network` and
- * `sim/node`. Type imports count too, because a reader still has to understand all parts of such a
- * cycle at once.
+ * Finds an import cycle between the parts of the core, of framework/ or of tools/go/, such as
+ * `sim/network` and `sim/node`. Type imports count too, because a reader still has to understand
+ * all parts of such a cycle at once.
  */
 function findCycle(texts: ReadonlyMap<string, string>): string | undefined {
   const partOf = (file: string): string => withoutParent(file).split('/').slice(0, 2).join('/');
-  const checked = [...texts].filter(([file]) => isCore(file) || file.startsWith('framework/'));
+  const checked = [...texts].filter(
+    ([file]) => isCore(file) || /^(framework|tools\/go)\//.test(file),
+  );
   const graph = new Map<string, Set<string>>();
   for (const [file, target] of edgesOf(new Map(checked))) {
     if (partOf(file) !== partOf(target)) connect(graph, partOf(file), partOf(target));
@@ -433,8 +435,8 @@ describe('cycles', () => {
       'sim/a -> sim/c -> sim/a',
     ],
     [
-      'a package of framework/',
-      { 'framework/go/a/b.ts': `import '../c.ts';`, 'framework/go/c.ts': `import './a/d.ts';` },
+      'a folder and a file',
+      { 'tools/go/a/b.ts': `import '../c.ts';`, 'tools/go/c.ts': `import './a/d.ts';` },
       'go/a -> go/c.ts -> go/a',
     ],
     ['a test', { 'sim/a/b.ts': `import '../c/d.ts';`, 'sim/c/d.test.ts': `import '../a/b.ts';` }],
@@ -519,7 +521,7 @@ describe('the project', () => {
     const complaints = [...texts].flatMap(([file, text]) => check(file, text));
     expect(complaints).toEqual([]);
   });
-  test('has no cycle between the parts of the core or of framework/', () => {
+  test('has no cycle between the parts of the core, of framework/ or of tools/go/', () => {
     expect(findCycle(texts)).toBeUndefined();
   });
   test('shows in its tree which files are private', () => {

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { plant } from '../bench/explain/bugs.ts';
 import { withTempFolder } from '../bench/measure.ts';
 import { run } from '../../cli/testing/built-command.ts';
-import { hasGo } from '../../framework/go/testing/node-solutions.ts';
+import { hasGo } from '../go/testing/node-solutions.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import { GOLDEN_CASES, type GoldenCase } from './golden-cases.ts';
 

@@ -16,7 +16,7 @@ const root = normalizePath(dirname(dirname(import.meta.dirname)));
  */
 const native = new RegExp(
   `^${root.replaceAll(/[^\w/]/g, String.raw`\$&`)}/` +
-    '(?!tools/viewer/|examples/|framework/go/testing/node-temporary)' +
+    '(?!tools/viewer/|examples/|tools/go/testing/node-temporary)' +
     String.raw`(${folders().join('|')})/.*(?<!\.test)\.ts$`,
 );
 

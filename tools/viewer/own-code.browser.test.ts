@@ -147,7 +147,7 @@ describePages("a user's code", (pages) => {
   });
 
   test.skipIf(!hasGo)('a Go solution takes moves, and says if a story does not apply', async () => {
-    const folder = folderWith('framework/go/testing/fixed-leader');
+    const folder = folderWith('tools/go/testing/fixed-leader');
     const page = await pages.open(await serve(['play', '--impl', 'fixed-leader'], folder));
     await move(page, 50, 's2', 'Time out');
     await waitForText(page, '.notices', 's2 sent no request');

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import pc from 'picocolors';
-import { isGoCode } from '../../../framework/go/wasm/node-loader.ts';
+import { isGoCode } from '../../../tools/go/wasm/node-loader.ts';
 import { ownPacks, packs } from '../../../scenarios/loaded-packs.ts';
 import { layersOf, solutionExports } from '../../../tools/grade/grading.ts';
 import { DEFAULT_SEEDS } from '../../../tools/grade/limits.ts';

@@ -1,6 +1,6 @@
 /** `replay --log` for a test of the course whose whole log was saved. */
 import { once } from 'node:events';
-import type { LogLine } from '../../../framework/go/course/trace/node-outline.ts';
+import type { LogLine } from '../../../tools/go/course/trace/node-outline.ts';
 import { formatLogLine, logColumns, readLog } from '../../../tools/grade/go/log-file.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
 import { visible } from '../../../framework/report/fold.ts';

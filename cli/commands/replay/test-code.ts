@@ -1,5 +1,5 @@
 /** Finds the code for a question about a saved run of one of the course's tests. */
-import type { CodeQuestion } from '../../../framework/go/course/trace/code-window.ts';
+import type { CodeQuestion } from '../../../tools/go/course/trace/code-window.ts';
 import type { Recording } from '../../../framework/definitions/recording/recording.ts';
 import { WorkersClosed } from '../../../framework/loader/workers/node-thread.ts';
 import type { TraceFilter } from '../../../framework/report/trace/filter.ts';

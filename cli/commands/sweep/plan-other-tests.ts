@@ -1,9 +1,9 @@
 /** Chooses the tests that a sweep of a lab or system runs in addition to its scenario. */
 import { relative } from 'node:path';
-import { findModules } from '../../../framework/go/build/node-module.ts';
-import { findGoStubs } from '../../../framework/go/build/node-unwritten.ts';
+import { findModules } from '../../../tools/go/build/node-module.ts';
+import { findGoStubs } from '../../../tools/go/build/node-unwritten.ts';
 import type { Stub } from '../../../framework/loader/user-code/stubs.ts';
-import { isGoCode } from '../../../framework/go/wasm/node-loader.ts';
+import { isGoCode } from '../../../tools/go/wasm/node-loader.ts';
 import { scenariosForGo } from '../../../tools/grade/go/go-scenarios.ts';
 import { markUnstarted } from '../../../tools/grade/go/unstarted-packages.ts';
 import {

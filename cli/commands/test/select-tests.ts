@@ -1,10 +1,10 @@
 /** Finds the tests that the arguments of `faultlab test` select. */
-import { TEST_PACKAGES, type TestPackage } from '../../../framework/go/build/course-packages.ts';
-import { missingTestFiles, whyUnsupported } from '../../../framework/go/course/node-test-suite.ts';
-import type { CourseTest, TestSuite } from '../../../framework/go/course/node-test-suite.ts';
-import { labNumberIn, type Edition } from '../../../framework/go/build/edition.ts';
-import { assignLabs } from '../../../framework/go/build/node-copies.ts';
-import { findModules } from '../../../framework/go/build/node-module.ts';
+import { TEST_PACKAGES, type TestPackage } from '../../../tools/go/build/course-packages.ts';
+import { missingTestFiles, whyUnsupported } from '../../../tools/go/course/node-test-suite.ts';
+import type { CourseTest, TestSuite } from '../../../tools/go/course/node-test-suite.ts';
+import { labNumberIn, type Edition } from '../../../tools/go/build/edition.ts';
+import { assignLabs } from '../../../tools/go/build/node-copies.ts';
+import { findModules } from '../../../tools/go/build/node-module.ts';
 import { suiteOf } from '../../../tools/grade/go/course-suite.ts';
 import { withoutAlias } from '../../../framework/definitions/define/lab-alias.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';

@@ -1,5 +1,5 @@
-import { shortReason } from '../../../framework/go/course/explain.ts';
-import type { TestResult } from '../../../framework/go/course/node-test-runner.ts';
+import { shortReason } from '../../../tools/go/course/explain.ts';
+import type { TestResult } from '../../../tools/go/course/node-test-runner.ts';
 import {
   plainFailure,
   runFailure,

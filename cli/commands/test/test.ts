@@ -1,18 +1,18 @@
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import pc from 'picocolors';
-import { shortReason } from '../../../framework/go/course/explain.ts';
-import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../../framework/go/course/node-run-test.ts';
-import { runCourseTests } from '../../../framework/go/course/node-test-runner.ts';
+import { shortReason } from '../../../tools/go/course/explain.ts';
+import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../../tools/go/course/node-run-test.ts';
+import { runCourseTests } from '../../../tools/go/course/node-test-runner.ts';
 import type {
   SeedOutcome,
   TestResult,
   TestSession,
-} from '../../../framework/go/course/node-test-runner.ts';
-import { missingTestFiles, type CourseTest } from '../../../framework/go/course/node-test-suite.ts';
-import type { TestStatus } from '../../../framework/go/course/test-output.ts';
-import { aboutOf } from '../../../framework/go/build/node-module.ts';
-import { findToolchain, whyNoRaceDetector } from '../../../framework/go/build/node-toolchain.ts';
+} from '../../../tools/go/course/node-test-runner.ts';
+import { missingTestFiles, type CourseTest } from '../../../tools/go/course/node-test-suite.ts';
+import type { TestStatus } from '../../../tools/go/course/test-output.ts';
+import { aboutOf } from '../../../tools/go/build/node-module.ts';
+import { findToolchain, whyNoRaceDetector } from '../../../tools/go/build/node-toolchain.ts';
 import { UserCodeError } from '../../../framework/common/user-code-error.ts';
 import { availableCores } from '../../../framework/loader/workers/node-cores.ts';
 import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';

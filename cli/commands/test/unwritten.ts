@@ -1,7 +1,7 @@
 import { relative } from 'node:path';
-import type { LabModule } from '../../../framework/go/build/node-module.ts';
-import { findGoStubs } from '../../../framework/go/build/node-unwritten.ts';
-import type { CourseTest } from '../../../framework/go/course/node-test-suite.ts';
+import type { LabModule } from '../../../tools/go/build/node-module.ts';
+import { findGoStubs } from '../../../tools/go/build/node-unwritten.ts';
+import type { CourseTest } from '../../../tools/go/course/node-test-suite.ts';
 import { notWritten } from '../../../framework/harness/sweep/other-tests.ts';
 import { editionPartName } from '../../../tools/grade/go/go-scenarios.ts';
 

@@ -42,13 +42,13 @@ test('a parenthesis in the path of an unnamed frame does not hide its folder', (
   expect(isSameFailure(at('/a/raft (1)/x.ts'), at('/a/kv (1)/x.ts'))).toBe(false);
 });
 
-test.each(readdirSync(packageFile('framework')))(
-  'an error that framework/%s/ throws belongs to its caller',
-  (name) => {
-    const thrown = crash('words', `<faultlab>/framework/${name}/a.ts:1:2`, 'raft.ts:5:1');
-    expect(failureKey(thrown)).toBe(failureKey(crash('words', 'raft.ts:5:1')));
-  },
-);
+test.each([
+  ...readdirSync(packageFile('framework')).map((name) => `framework/${name}`),
+  'tools/go',
+])('an error that %s/ throws belongs to its caller', (name) => {
+  const thrown = crash('words', `<faultlab>/${name}/a.ts:1:2`, 'raft.ts:5:1');
+  expect(failureKey(thrown)).toBe(failureKey(crash('words', 'raft.ts:5:1')));
+});
 
 test("a user's dist/common/ is not taken for Faultlab's", () => {
   const thrown = crash('words', '/app/dist/common/a.js:1:2', 'raft.ts:5:1');

@@ -78,7 +78,8 @@ export class FailureNumbers {
 const LIBRARY = /^node:|(?:^|\/)node_modules\//;
 
 /** Matches the places in Faultlab. A stored stack may lack the parent of a folder. */
-const FAULTLAB = /(?:\/dist|^<faultlab>)\/(?:framework\/\w+|cli|go|harness|nodejs|raft|sim)\//;
+const FAULTLAB =
+  /(?:\/dist|^<faultlab>)\/(framework\/\w+|(tools\/)?go|cli|harness|nodejs|raft|sim)\//;
 
 /** Matches the parent of one of Faultlab's folders. The stacks of earlier releases lack it. */
 const PARENT_FOLDER = /(?<=[\\/]dist|<faultlab>)[\\/](?:framework|tools)(?=[\\/])/g;

@@ -9,7 +9,7 @@ export interface StackPlace {
 const ROOT = '<faultlab>';
 
 /** Matches the files of Node.js and of the simulator, which throw for their callers. */
-const PLATFORM = /^node:|^<faultlab>\/(sim|framework)\//;
+const PLATFORM = /^node:|^<faultlab>\/(sim|framework|tools\/go)\//;
 
 /** Returns the places of a stack that are outside the platform, innermost first. */
 export function stackPlaces(stack: string = ''): StackPlace[] {

@@ -11,7 +11,7 @@ const GO = { group: 'Go', options: ['--impl', '.'] };
 const STUBS: readonly Program[] = [
   {
     ...GO,
-    folder: 'framework/go/testing/fixed-leader',
+    folder: 'tools/go/testing/fixed-leader',
     file: 'raft1/raft.go',
     bugs: [
       ['skips an index', 'raft/basic-agree', 1, ['s.last++', 's.last += 2']],
@@ -20,7 +20,7 @@ const STUBS: readonly Program[] = [
   },
   {
     ...GO,
-    folder: 'framework/go/testing/unlocked-server',
+    folder: 'tools/go/testing/unlocked-server',
     file: 'kvsrv1/server.go',
     bugs: [['skips a version', 'kv/reliable-put', 1, ['args.Version + 1', 'args.Version + 2']]],
   },

@@ -6,7 +6,7 @@ import { withHarmlessChanges, withOriginalName } from './harmless.ts';
 import { firstFinding, runPlanted } from './reports.ts';
 
 // The changes are written for the files of this repository, and not for a user's Go solution.
-const all = PROGRAMS.filter(({ folder }) => /^(examples|framework\/go\/)/.test(folder)).flatMap(
+const all = PROGRAMS.filter(({ folder }) => /^(examples|tools\/go\/)/.test(folder)).flatMap(
   (program) => program.bugs.map((bug) => [`${program.file} ${bug[0]}`, program, bug] as const),
 );
 

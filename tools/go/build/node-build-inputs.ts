@@ -8,7 +8,7 @@ import path from 'node:path';
 import { importsIn } from './imports.ts';
 import { filesOf, sourcesOf, type LabModule } from './node-module.ts';
 import { goFilesBelow, goFilesIn } from './node-sources.ts';
-import { reportInputs } from '../../loader/user-code/node-inputs.ts';
+import { reportInputs } from '../../../framework/loader/user-code/node-inputs.ts';
 
 const MODULE_FILES = ['go.mod', 'go.sum'];
 

@@ -2,7 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { FileError } from '../../common/file-error.ts';
+import { FileError } from '../../../framework/common/file-error.ts';
 import { rethrowDiskError } from './node-disk-space.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** Assigns the labs to modules, for students who keep one copy of the course's code per lab. */
 import path from 'node:path';
-import { UserCodeError } from '../../common/user-code-error.ts';
+import { UserCodeError } from '../../../framework/common/user-code-error.ts';
 import type { LabModule } from './node-module.ts';
 import { SOLUTION_PACKAGES } from './node-skeleton.ts';
 

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { FileError } from '../../common/file-error.ts';
+import { FileError } from '../../../framework/common/file-error.ts';
 
 /** Matches the messages of Go and of Node.js for a full disk or an exhausted quota. */
 const NO_SPACE =

@@ -1,7 +1,7 @@
 /** Edits files of Go's runtime and standard library, for use in a build overlay. */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { UserCodeError } from '../../common/user-code-error.ts';
+import { UserCodeError } from '../../../framework/common/user-code-error.ts';
 import { SUPPORTED_GO, type Toolchain } from './node-toolchain.ts';
 
 /** The edits of one file. */

@@ -1,7 +1,7 @@
 /** Turns a solution's own logging on for one build, without changing its files. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { UsageError } from '../../common/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { roleOf, TEST_PACKAGES } from './course-packages.ts';
 import { logSwitchesIn, switchVariables, type LogSwitch } from './log-switches.ts';
 import { sourcesOf, type LabModule } from './node-module.ts';

@@ -7,7 +7,7 @@ import { buildTool, toolEnvironment, type ToolBuild } from './node-tool.ts';
 export type LoopFinder = (sources: readonly string[]) => Loop[][];
 
 export async function loadLoopFinder(build: ToolBuild): Promise<LoopFinder> {
-  const program = await buildTool('framework/go/build/loopfinder', "Go's parser", build);
+  const program = await buildTool('tools/go/build/loopfinder', "Go's parser", build);
   return (sources) => {
     const input = sources.map((source) => source.replaceAll('\0', '#')).join('\0');
     const output = execFileSync(program, { input, env: toolEnvironment(), maxBuffer: Infinity });

@@ -1,7 +1,7 @@
 /** Finds the labs in a student's folder, and detects which course year they are from. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { UserCodeError } from '../../common/user-code-error.ts';
+import { UserCodeError } from '../../../framework/common/user-code-error.ts';
 import { editionName, labNumberIn, type Edition } from './edition.ts';
 import { isStarted, SOLUTION_PACKAGES, type Lab } from './node-skeleton.ts';
 import { goFilesBelow, goFilesIn, readPackage, subfoldersOf } from './node-sources.ts';

@@ -1,7 +1,7 @@
 /** Compiles Faultlab's own Go programs, which analyze a solution, on their first use. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { packageFile } from '../../common/node-package-file.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { withProgress } from './node-build-progress.ts';
 import { cacheFolder, cachedFolder, hashOf } from './node-cache.ts';
 import { copyOverlay, overlayFlags, type Overlay } from './node-overlay-build.ts';

@@ -3,7 +3,7 @@ import {
   watchdogMemory,
   WatchdogReader,
   WatchdogWriter,
-} from '../../loader/workers/node-watchdog.ts';
+} from '../../../framework/loader/workers/node-watchdog.ts';
 import { hasGo } from '../testing/node-solutions.ts';
 import { runGo } from './node-toolchain.ts';
 

@@ -4,8 +4,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
-import { UserCodeError } from '../../common/user-code-error.ts';
-import { awaitTool } from '../../loader/workers/node-watchdog.ts';
+import { UserCodeError } from '../../../framework/common/user-code-error.ts';
+import { awaitTool } from '../../../framework/loader/workers/node-watchdog.ts';
 import { fallbackCacheFolder, isUsableCache } from './node-cache.ts';
 import { guardGroup } from './node-process-group.ts';
 

@@ -1,7 +1,7 @@
 /** Finds the parts of a started lab whose functions do no more than those of the skeleton. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { Stub } from '../../loader/user-code/stubs.ts';
+import type { Stub } from '../../../framework/loader/user-code/stubs.ts';
 import { isTesterFile } from './course-packages.ts';
 import { importsIn } from './imports.ts';
 import type { Lab, LabModule } from './node-module.ts';

@@ -1,7 +1,7 @@
 /** Compiles the tests of a package to a native program with the deterministic runtime. */
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { UserCodeError } from '../../common/user-code-error.ts';
+import { UserCodeError } from '../../../framework/common/user-code-error.ts';
 import { UnsupportedGoError } from '../build/node-library-patch.ts';
 import { withSwitchesOn } from '../build/log-switches.ts';
 import { loadLoopFinder, type LoopFinder } from '../build/node-loops.ts';

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { UserCodeError } from '../../common/user-code-error.ts';
+import { UserCodeError } from '../../../framework/common/user-code-error.ts';
 import { runGo } from '../build/node-toolchain.ts';
 
 /**

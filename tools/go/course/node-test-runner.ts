@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { inOrder } from '../../loader/workers/in-order.ts';
+import { inOrder } from '../../../framework/loader/workers/in-order.ts';
 import { findToolchain } from '../build/node-toolchain.ts';
 import { buildTests, type BuildResult } from './node-build-tests.ts';
 import { rejectTemporaryFolder, runTest, type TestRun } from './node-run-test.ts';

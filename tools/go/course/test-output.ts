@@ -1,5 +1,5 @@
 /** Interprets the output of one test, including the reports of library/runtime/report.go. */
-import { groupBy, largestGroups } from '../../common/group-by.ts';
+import { groupBy, largestGroups } from '../../../framework/common/group-by.ts';
 import { describeRace, hasCompleteRaces, racesIn, type Race } from './races.ts';
 import { describeFrame, framesIn, isStudentFrame, type Frame } from './stacks.ts';
 

@@ -1,5 +1,5 @@
 /** A model of a Go program's memory that holds, instead of each value, the step that wrote it. */
-import type { Location } from '../../definitions/recording/recording.ts';
+import type { Location } from '../../../framework/definitions/recording/recording.ts';
 
 /** The step of a cell whose writer is unknown. IDs of steps start at 1, and increase. */
 export const UNKNOWN = 0;

@@ -2,7 +2,7 @@
  * The tables in which the instrumenter describes a solution. The running program reports only which
  * sites ran and which values the expressions had. These tables say how the values flow.
  */
-import type { Recording } from '../../definitions/recording/recording.ts';
+import type { Recording } from '../../../framework/definitions/recording/recording.ts';
 
 /** An index into {@link RecordedCode.expressions}. 0 is an expression that is not followed. */
 export type ExpressionId = number;

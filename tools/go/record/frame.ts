@@ -1,5 +1,9 @@
 /** One call of a Go function, and the evaluation of its expressions on the model of memory. */
-import type { Location, Read, ValueKind } from '../../definitions/recording/recording.ts';
+import type {
+  Location,
+  Read,
+  ValueKind,
+} from '../../../framework/definitions/recording/recording.ts';
 import { Cell, UNKNOWN } from './cell.ts';
 import type { Expression, ExpressionId, Operation, RecordedCode } from './code-tables.ts';
 

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { packageFile } from '../../common/node-package-file.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
 import type { LabModule } from '../build/node-module.ts';
 import { buildTool, toolEnvironment, type CompiledLibrary } from '../build/node-tool.ts';
 import { compareVersions, requiredVersion, type Toolchain } from '../build/node-toolchain.ts';
@@ -41,7 +41,7 @@ export async function instrumentForRecording(
   );
   const withText = (name: string): object => ({ path: name, text: sources.get(name) });
   const program = await buildTool(
-    'framework/go/record/instrumenter',
+    'tools/go/record/instrumenter',
     'the tool that records your code',
     { toolchain, library },
   );
@@ -67,7 +67,7 @@ export async function instrumentForRecording(
     code: { files, packages: names.map(path.posix.dirname), ...tables },
     sources: new Map([
       ...instrumented,
-      ...ownPackage(module, 'framework/go/record/recorder', RECORDER_PACKAGE),
+      ...ownPackage(module, 'tools/go/record/recorder', RECORDER_PACKAGE),
     ]),
   };
 }

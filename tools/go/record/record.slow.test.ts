@@ -1,8 +1,8 @@
-/** Runs the program in framework/go/testing/recorded with and without instrumentation. */
+/** Runs the program in tools/go/testing/recorded with and without instrumentation. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { Dependencies, CodeSite } from '../../definitions/recording/recording.ts';
+import type { Dependencies, CodeSite } from '../../../framework/definitions/recording/recording.ts';
 import { findToolchain, NATIVE_TARGET, runGo } from '../build/node-toolchain.ts';
 import { hasGo, withFiles } from '../testing/node-solutions.ts';
 import { instrumentForRecording } from './node-instrument.ts';

@@ -10,8 +10,8 @@
  * - `R 0 text`: code without hooks has taken this value from a channel, and outputs it next.
  * - `O number frame`: an output, while the goroutine is in this frame, or in none if that is 0.
  */
-import type { Read, ValueKind, Write } from '../../definitions/recording/recording.ts';
-import type { StepLog } from '../../definitions/recording/step-log.ts';
+import type { Read, ValueKind, Write } from '../../../framework/definitions/recording/recording.ts';
+import type { StepLog } from '../../../framework/definitions/recording/step-log.ts';
 import { Cell, UNKNOWN } from './cell.ts';
 import type { Operation, RecordedCode } from './code-tables.ts';
 import { Frame, type Call, type Output, type ProcessMemory } from './frame.ts';

@@ -93,7 +93,7 @@ test('the inference of fields runs again if any of its inputs has changed', asyn
 test("the hash of the inference's code changes with Raft's invariants", () => {
   const root = path.join(scratch, 'faultlab');
   for (const folder of [
-    'framework/go',
+    'tools/go',
     'sim',
     'raft',
     'framework/harness/run',

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { inspectCode } from '../../loader/load/node-inspect.ts';
+import { inspectCode } from '../../../framework/loader/load/node-inspect.ts';
 import { loaders, userModules } from '../../../scenarios/node-catalogue.ts';
 import { inferOutcome } from './clients.ts';
 import { idCountersIn } from './node-counters.ts';

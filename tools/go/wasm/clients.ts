@@ -1,5 +1,5 @@
 import type { ClerkRequest, KvClerk, KvLayers, PutOutcome } from '../../../kvsrv/index.ts';
-import { messageFormatOf, perRun } from '../../definitions/define/per-run.ts';
+import { messageFormatOf, perRun } from '../../../framework/definitions/define/per-run.ts';
 import {
   configText,
   type ChangeResult,

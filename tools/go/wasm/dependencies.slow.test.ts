@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { RunResult } from '../../definitions/judge/result.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import type { FaultAction } from '../../../sim/index.ts';
 import { hasGo, run, unlockedServer, withFiles } from '../testing/node-solutions.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { parseExperiment } from '../../harness/experiment/settings.ts';
+import { parseExperiment } from '../../../framework/harness/experiment/settings.ts';
 import {
   edited,
   explained,

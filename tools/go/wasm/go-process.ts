@@ -1,4 +1,4 @@
-import { perRun, runEndOf } from '../../definitions/define/per-run.ts';
+import { perRun, runEndOf } from '../../../framework/definitions/define/per-run.ts';
 import { CrashSignal, type Env, type Peer, type Timer } from '../../../sim/index.ts';
 import { FileError, type FileCall } from './file-call.ts';
 import type { LockWatcher } from './raft-fields/memory-reader.ts';

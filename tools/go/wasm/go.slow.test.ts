@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { packageFile } from '../../common/node-package-file.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { Trace, type FaultAction } from '../../../sim/index.ts';
 import { recipeOf } from './node-build.ts';
 import { aboutOf, findModule } from '../build/node-module.ts';
@@ -296,9 +296,9 @@ describe.skipIf(!hasGo)(
 
     test('encodes like gob, also if the receiver has different fields', async () => {
       const folder = temporaryFolder();
-      cpSync(packageFile('framework/go/shims/codec'), folder, { recursive: true });
+      cpSync(packageFile('tools/go/shims/codec'), folder, { recursive: true });
       cpSync(path.join(import.meta.dirname, '../testing/codec'), folder, { recursive: true });
-      cpSync(packageFile('framework/go/shims/compare'), path.join(folder, 'faultlab/compare'), {
+      cpSync(packageFile('tools/go/shims/compare'), path.join(folder, 'faultlab/compare'), {
         recursive: true,
       });
       writeFileSync(path.join(folder, 'go.mod'), 'module 6.5840\n\ngo 1.22\n');

@@ -1,6 +1,6 @@
 /** Decides whether the course's labrpc would reject a call, which ends the course's test. */
 import type { Env } from '../../../sim/index.ts';
-import { perRun } from '../../definitions/define/per-run.ts';
+import { perRun } from '../../../framework/definitions/define/per-run.ts';
 
 /**
  * Maps each RPC method of a server, such as `Raft.RequestVote`, to the type of its argument. An

@@ -1,4 +1,4 @@
-import type { LayerOrigin } from '../../definitions/define/code-runtime.ts';
+import type { LayerOrigin } from '../../../framework/definitions/define/code-runtime.ts';
 
 /** A component's name in messages, and the name of the factory that creates it in scenarios. */
 type Part = readonly [name: string, layer: string];

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { packageFile } from '../../common/node-package-file.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { runGo } from '../build/node-toolchain.ts';
 import { hasGo, run } from '../testing/node-solutions.ts';
 

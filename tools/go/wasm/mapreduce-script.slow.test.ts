@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import type { JobReport } from '../../harness/job/job.ts';
-import { failureTimelineLines } from '../../report/text/failure-timeline.ts';
-import { ownLogLines } from '../../report/text/own-log.ts';
+import type { JobReport } from '../../../framework/harness/job/job.ts';
+import { failureTimelineLines } from '../../../framework/report/text/failure-timeline.ts';
+import { ownLogLines } from '../../../framework/report/text/own-log.ts';
 import { Trace } from '../../../sim/index.ts';
 import { hasGo, open } from '../testing/node-solutions.ts';
 

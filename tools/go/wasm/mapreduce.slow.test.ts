@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import type { RunResult } from '../../definitions/judge/result.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import { Trace } from '../../../sim/index.ts';
 import { hasGo, open, run, withFiles } from '../testing/node-solutions.ts';
 

@@ -1,5 +1,5 @@
 /** Runs the coordinator and the workers of a Go solution of lab 1 as nodes of a scenario. */
-import { perRun } from '../../definitions/define/per-run.ts';
+import { perRun } from '../../../framework/definitions/define/per-run.ts';
 import {
   mapOf,
   reduceOf,

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { CompileError, UserCodeError } from '../../common/user-code-error.ts';
+import { CompileError, UserCodeError } from '../../../framework/common/user-code-error.ts';
 import { roleOf } from '../build/course-packages.ts';
 import { instrumentForRecording, ownPackage, recordingFlags } from '../record/node-instrument.ts';
 import type { RecordedCode } from '../record/code-tables.ts';
@@ -110,7 +110,7 @@ async function addRecorder(
   const { code, sources } = await instrumentForRecording(module, all, solution, toolchain);
   for (const [file, text] of [
     ...sources,
-    ...ownPackage(module, 'framework/go/record/host', 'faultlab/host'),
+    ...ownPackage(module, 'tools/go/record/host', 'faultlab/host'),
   ]) {
     overlay.set(path.join(module.root, file), text);
   }

@@ -1,5 +1,5 @@
 /** Adapts the scenarios to the course year and the constants of a solution. */
-import type { UserCode } from '../../loader/user-code/node-user-code.ts';
+import type { UserCode } from '../../../framework/loader/user-code/node-user-code.ts';
 import { editionName } from '../build/edition.ts';
 import type { LabModule } from '../build/node-module.ts';
 import { readPackage } from '../build/node-sources.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { CodeRuntime } from '../../definitions/define/code-runtime.ts';
+import type { CodeRuntime } from '../../../framework/definitions/define/code-runtime.ts';
 import { switchVariables } from '../build/log-switches.ts';
 import { sourcesOf, type LabModule } from '../build/node-module.ts';
 

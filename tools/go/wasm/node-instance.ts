@@ -1,5 +1,5 @@
 /** Runs a compiled Go program as a WebAssembly instance whose clocks and I/O are simulated. */
-import type { StepLog } from '../../definitions/recording/step-log.ts';
+import type { StepLog } from '../../../framework/definitions/recording/step-log.ts';
 import type { StepReader } from '../record/step-reader.ts';
 import { Script } from 'node:vm';
 import { OPEN_FLAGS, type FileCall } from './file-call.ts';

@@ -11,7 +11,7 @@ interface Lab2Part {
   readonly lab: Lab;
   readonly folder: string;
   readonly make: string;
-  /** The file in framework/go/shims that calls `make`, and the factory that it provides. */
+  /** The file in tools/go/shims that calls `make`, and the factory that it provides. */
   readonly shim: string;
   readonly layer: string;
 }

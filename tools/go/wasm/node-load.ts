@@ -1,9 +1,9 @@
 /** Loads a solution written in Go, and wraps it in the factories that the scenarios call. */
 import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
-import type { RunResult } from '../../definitions/judge/result.ts';
-import { UserCodeError } from '../../common/user-code-error.ts';
-import type { UserCode } from '../../loader/user-code/node-user-code.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
+import { UserCodeError } from '../../../framework/common/user-code-error.ts';
+import type { UserCode } from '../../../framework/loader/user-code/node-user-code.ts';
 import { clientsOf, silentClerk, SINGLE_STORE_ONLY } from './clients.ts';
 import { describeOrigins, layerOrigins, layersByLab } from './layer-origins.ts';
 import { readConfig, type GoConfig } from './raft-fields/node-config.ts';

@@ -1,8 +1,12 @@
-import { UsageError } from '../../common/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 import { existsSync } from 'node:fs';
-import { declaredSolution } from '../../loader/user-code/node-project.ts';
-import { filesBelow, isFolder, isSourceFile } from '../../loader/user-code/node-source-folder.ts';
-import { checkoutVersion } from '../../loader/user-code/node-checkout.ts';
+import { declaredSolution } from '../../../framework/loader/user-code/node-project.ts';
+import {
+  filesBelow,
+  isFolder,
+  isSourceFile,
+} from '../../../framework/loader/user-code/node-source-folder.ts';
+import { checkoutVersion } from '../../../framework/loader/user-code/node-checkout.ts';
 
 /** Returns true for a Go file, and for a folder that is not a TypeScript or JavaScript project. */
 export function isGoCode(path: string): boolean {

@@ -1,10 +1,10 @@
 /**
  * Creates the overlay for `go build -overlay`. It hides the course's test code, adds Faultlab's
- * packages from framework/go/shims, and redirects the student's imports to them.
+ * packages from tools/go/shims, and redirects the student's imports to them.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { packageFile } from '../../common/node-package-file.ts';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { declaredNames, removeDeclarations } from '../build/declarations.ts';
 import { withSwitchesOn } from '../build/log-switches.ts';
 import { replaceImports, type GoImport } from '../build/imports.ts';
@@ -112,7 +112,7 @@ function toShimImport(module: LabModule, source: string, imported: GoImport): Go
 
 /** Returns the files of ../shims, adapted to a module, by their path relative to its root. */
 function readShims(module: LabModule): Map<string, string> {
-  const shimFolder = packageFile('framework/go/shims');
+  const shimFolder = packageFile('tools/go/shims');
   const shims = new Map<string, string>();
   const unusable = unusableLab2Parts(module).map(({ shim }) => shim);
   for (const entry of readdirSync(shimFolder, { recursive: true, encoding: 'utf8' }).toSorted()) {

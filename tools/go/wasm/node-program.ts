@@ -1,7 +1,7 @@
 /** Compiles the program of a lab, and infers the fields of its Raft. */
 import { goOutputLimit } from './flood-watch.ts';
-import type { RecordingSink, UserCode } from '../../loader/user-code/user-code.ts';
-import { UserCodeError } from '../../common/user-code-error.ts';
+import type { RecordingSink, UserCode } from '../../../framework/loader/user-code/user-code.ts';
+import { UserCodeError } from '../../../framework/common/user-code-error.ts';
 import type { RecordedCode } from '../record/code-tables.ts';
 import { StepOutput, StepReader } from '../record/step-reader.ts';
 import type { Start } from './go-process.ts';

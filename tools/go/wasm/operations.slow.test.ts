@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { loaders, packs, userModules } from '../../../scenarios/node-catalogue.ts';
-import { Fixture } from '../../loader/load/node-fixture.ts';
-import { Registry } from '../../pack/registry.ts';
+import { Fixture } from '../../../framework/loader/load/node-fixture.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
 import { hasGo, unlockedServer } from '../testing/node-solutions.ts';
 import { temporaryFolder } from '../testing/node-temporary.ts';
 

@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { RunResult } from '../../definitions/judge/result.ts';
-import type { PlanOverrides } from '../../harness/run/make-plan.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
+import type { PlanOverrides } from '../../../framework/harness/run/make-plan.ts';
 import { edited, hasGo, mistakesIn, open, run, solutions } from '../testing/node-solutions.ts';
 
 interface Detection {

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { isGoModule } from '../../../framework/go/wasm/node-loader.ts';
-import { findRoots } from '../../../framework/go/build/node-module.ts';
+import { isGoModule } from '../../go/wasm/node-loader.ts';
+import { findRoots } from '../../go/build/node-module.ts';
 import { FileError } from '../../../framework/common/file-error.ts';
 import { ANY_NAME } from '../../../framework/loader/user-code/declared-exports.ts';
 import { isBeside } from './unpack.ts';

@@ -1,7 +1,7 @@
 /** Adapts a saved report to its reader, a student who has none of the instructor's folders. */
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { isGoModule } from '../../../framework/go/wasm/node-loader.ts';
+import { isGoModule } from '../../go/wasm/node-loader.ts';
 import { isFolder } from '../../../framework/loader/user-code/node-source-folder.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
 import type { GradeJob } from '../solution/job.ts';

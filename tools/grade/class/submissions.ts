@@ -1,6 +1,6 @@
 import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { isGoModule } from '../../../framework/go/wasm/node-loader.ts';
+import { isGoModule } from '../../go/wasm/node-loader.ts';
 import { FileError } from '../../../framework/common/file-error.ts';
 import { unreadable } from '../../../framework/common/node-read-text.ts';
 import { filesBelow, isFolder } from '../../../framework/loader/user-code/node-source-folder.ts';

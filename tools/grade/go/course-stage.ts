@@ -1,14 +1,10 @@
 /** Grades with the course's own test files. */
-import { shortReason } from '../../../framework/go/course/explain.ts';
-import { DEFAULT_TIMEOUT_MS } from '../../../framework/go/course/node-run-test.ts';
-import { runCourseTests } from '../../../framework/go/course/node-test-runner.ts';
-import type {
-  SeedOutcome,
-  TestResult,
-  TestSession,
-} from '../../../framework/go/course/node-test-runner.ts';
-import type { CourseTest } from '../../../framework/go/course/node-test-suite.ts';
-import { isStalled } from '../../../framework/go/course/test-output.ts';
+import { shortReason } from '../../go/course/explain.ts';
+import { DEFAULT_TIMEOUT_MS } from '../../go/course/node-run-test.ts';
+import { runCourseTests } from '../../go/course/node-test-runner.ts';
+import type { SeedOutcome, TestResult, TestSession } from '../../go/course/node-test-runner.ts';
+import type { CourseTest } from '../../go/course/node-test-suite.ts';
+import { isStalled } from '../../go/course/test-output.ts';
 import {
   seedCount,
   seedsIn,

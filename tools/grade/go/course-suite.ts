@@ -1,6 +1,6 @@
-import { editionName } from '../../../framework/go/build/edition.ts';
-import { findModule, type LabModule } from '../../../framework/go/build/node-module.ts';
-import { readTestSuite, type TestSuite } from '../../../framework/go/course/node-test-suite.ts';
+import { editionName } from '../../go/build/edition.ts';
+import { findModule, type LabModule } from '../../go/build/node-module.ts';
+import { readTestSuite, type TestSuite } from '../../go/course/node-test-suite.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
 
 /**

@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { findModule } from '../../../framework/go/build/node-module.ts';
-import { readTestSuite } from '../../../framework/go/course/node-test-suite.ts';
-import { noSpaceError } from '../../../framework/go/build/node-disk-space.ts';
-import { RunTracer } from '../../../framework/go/course/trace/node-trace-run.ts';
-import { edited, hasGo, tracedModule } from '../../../framework/go/testing/node-solutions.ts';
+import { findModule } from '../../go/build/node-module.ts';
+import { readTestSuite } from '../../go/course/node-test-suite.ts';
+import { noSpaceError } from '../../go/build/node-disk-space.ts';
+import { RunTracer } from '../../go/course/trace/node-trace-run.ts';
+import { edited, hasGo, tracedModule } from '../../go/testing/node-solutions.ts';
 import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';
 import { FailureLog } from './failure-log.ts';
 

@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { findModule } from '../../../framework/go/build/node-module.ts';
-import { OUTPUT_FILE } from '../../../framework/go/course/node-run-test.ts';
-import type { SeedOutcome } from '../../../framework/go/course/node-test-runner.ts';
-import type { CourseTest, TestSuite } from '../../../framework/go/course/node-test-suite.ts';
+import { findModule } from '../../go/build/node-module.ts';
+import { OUTPUT_FILE } from '../../go/course/node-run-test.ts';
+import type { SeedOutcome } from '../../go/course/node-test-runner.ts';
+import type { CourseTest, TestSuite } from '../../go/course/node-test-suite.ts';
 import { wrapCommand } from './detail-lines.ts';
 import { FailureRecorder } from './failure-report.ts';
 
@@ -16,9 +16,7 @@ test('a seed that fails replaces one that failed only with pacing, and is then k
   writeFileSync(path.join(root, OUTPUT_FILE), '');
   // A test of memory use has no trace, so the suite is never built.
   const memory = { lab: 1, folder: 'mr', name: 'TestMem' } as CourseTest;
-  const module = findModule(
-    path.join(import.meta.dirname, '../../../framework/go/testing/one-worker'),
-  );
+  const module = findModule(path.join(import.meta.dirname, '../../go/testing/one-worker'));
   const recorder = new FailureRecorder({ module } as TestSuite, { path: 'labs' }, root, root);
   const failure = { status: 'failed', reason: 'too slow', stack: [], blocked: [] } as const;
   const runs: SeedOutcome[] = [

@@ -10,22 +10,14 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 import { copyPath } from '../../../framework/common/node-copy.ts';
-import {
-  describeBlocked,
-  explainOutcome,
-  shortReason,
-} from '../../../framework/go/course/explain.ts';
-import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../../framework/go/course/node-run-test.ts';
-import type { SeedOutcome, UnfinishedRun } from '../../../framework/go/course/node-test-runner.ts';
-import type { CourseTest, TestSuite } from '../../../framework/go/course/node-test-suite.ts';
-import { describeRace, raceKey } from '../../../framework/go/course/races.ts';
-import { isStudentFrame } from '../../../framework/go/course/stacks.ts';
-import {
-  isTraceable,
-  RunTracer,
-  type TracedRun,
-} from '../../../framework/go/course/trace/node-trace-run.ts';
-import { describeViolation, mostSerious } from '../../../framework/go/course/trace/wrong-step.ts';
+import { describeBlocked, explainOutcome, shortReason } from '../../go/course/explain.ts';
+import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../go/course/node-run-test.ts';
+import type { SeedOutcome, UnfinishedRun } from '../../go/course/node-test-runner.ts';
+import type { CourseTest, TestSuite } from '../../go/course/node-test-suite.ts';
+import { describeRace, raceKey } from '../../go/course/races.ts';
+import { isStudentFrame } from '../../go/course/stacks.ts';
+import { isTraceable, RunTracer, type TracedRun } from '../../go/course/trace/node-trace-run.ts';
+import { describeViolation, mostSerious } from '../../go/course/trace/wrong-step.ts';
 import { signatureOf } from '../../../framework/definitions/define/verdict.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Edition } from '../../../framework/go/build/edition.ts';
+import type { Edition } from '../../go/build/edition.ts';
 import { gradedTests } from '../grading.ts';
 import { packs } from '../../../scenarios/catalogue.ts';
 import { currentPartName, editionPartName, scenariosForGo } from './go-scenarios.ts';

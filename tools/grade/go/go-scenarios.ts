@@ -1,5 +1,5 @@
 /** Adapts Faultlab's scenarios to a Go solution and its edition. */
-import { labNumberIn, type Edition } from '../../../framework/go/build/edition.ts';
+import { labNumberIn, type Edition } from '../../go/build/edition.ts';
 import type { Pack } from '../../../framework/pack/pack.ts';
 import { rowName, type TestRow } from '../../../framework/pack/test-table.ts';
 import type { GradedTest } from '../grading.ts';

@@ -1,6 +1,6 @@
 /** Chooses the lines of a program's log that a report shows. */
 import { groupBy } from '../../../framework/common/group-by.ts';
-import type { LogLine } from '../../../framework/go/course/trace/node-outline.ts';
+import type { LogLine } from '../../go/course/trace/node-outline.ts';
 
 /** Of a node's lines that differ only in their numbers, this many are shown. */
 const MAX_ALIKE = 3;

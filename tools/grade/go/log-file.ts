@@ -1,7 +1,7 @@
 /** The plain file with the whole log of a failed test. Each line has a time, a node and a text. */
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
-import type { LogLine } from '../../../framework/go/course/trace/node-outline.ts';
+import type { LogLine } from '../../go/course/trace/node-outline.ts';
 import { FileError } from '../../../framework/common/file-error.ts';
 import { NO_EVENT } from '../../../framework/report/text/gutter.ts';
 import { tracePage, type TracePageOptions } from '../../../framework/report/text/trace.ts';

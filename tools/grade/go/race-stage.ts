@@ -1,5 +1,5 @@
 /** Adds a short pass with Go's race detector to a grade. */
-import { whyNoRaceDetector } from '../../../framework/go/build/node-toolchain.ts';
+import { whyNoRaceDetector } from '../../go/build/node-toolchain.ts';
 import type { CourseStage, GradePlan } from '../solution/stages.ts';
 
 /** The course's tests that are short, and that run most of a lab's code concurrently. */

@@ -1,8 +1,8 @@
 /** Records the code that a question about a saved test needs, if the saved recording lacks it. */
 import { existsSync } from 'node:fs';
-import { findModule } from '../../../framework/go/build/node-module.ts';
-import { RunTracer } from '../../../framework/go/course/trace/node-trace-run.ts';
-import type { CodeQuestion } from '../../../framework/go/course/trace/code-window.ts';
+import { findModule } from '../../go/build/node-module.ts';
+import { RunTracer } from '../../go/course/trace/node-trace-run.ts';
+import type { CodeQuestion } from '../../go/course/trace/code-window.ts';
 import { isUsage } from '../../../framework/common/usage-error.ts';
 import type { Recording } from '../../../framework/definitions/recording/recording.ts';
 import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';

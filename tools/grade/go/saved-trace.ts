@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
 import { pairRepliesByNumber } from '../../../framework/explain/trace/earlier-replies.ts';
-import type { SeedOutcome } from '../../../framework/go/course/node-test-runner.ts';
-import type { CourseTest } from '../../../framework/go/course/node-test-suite.ts';
-import type { TracedRun } from '../../../framework/go/course/trace/node-trace-run.ts';
+import type { SeedOutcome } from '../../go/course/node-test-runner.ts';
+import type { CourseTest } from '../../go/course/node-test-suite.ts';
+import type { TracedRun } from '../../go/course/trace/node-trace-run.ts';
 import type { View } from '../../../framework/pack/view.ts';
 import {
   NO_RECORDING,
@@ -24,8 +24,8 @@ import { trySaving } from '../../../framework/report/store/node-file-errors.ts';
 import { prepareFolder, writeTrace } from '../../../framework/report/store/node-output-folder.ts';
 import { Trace } from '../../../sim/index.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
-import { hashSources } from '../../../framework/go/build/node-build-inputs.ts';
-import { findModule, findRoots, type LabModule } from '../../../framework/go/build/node-module.ts';
+import { hashSources } from '../../go/build/node-build-inputs.ts';
+import { findModule, findRoots, type LabModule } from '../../go/build/node-module.ts';
 
 /** A saved run of one of the course's tests, in the form of a run of the simulator. */
 export interface SavedTestRun {

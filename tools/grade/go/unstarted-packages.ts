@@ -1,7 +1,7 @@
 /** Finds the tests that grade a Go package which is missing, or is still the course's skeleton. */
-import type { LabModule } from '../../../framework/go/build/node-module.ts';
-import { TEST_PACKAGES } from '../../../framework/go/build/course-packages.ts';
-import type { CourseTest } from '../../../framework/go/course/node-test-suite.ts';
+import type { LabModule } from '../../go/build/node-module.ts';
+import { TEST_PACKAGES } from '../../go/build/course-packages.ts';
+import type { CourseTest } from '../../go/course/node-test-suite.ts';
 import type { GradedTest } from '../grading.ts';
 import { gradedTestOf, PACKAGES } from '../solution/stages.ts';
 

@@ -2,22 +2,22 @@
 import { createHash } from 'node:crypto';
 import { realpathSync } from 'node:fs';
 import { relative, sep } from 'node:path';
-import { isChallenge } from '../../../framework/go/build/course-packages.ts';
+import { isChallenge } from '../../go/build/course-packages.ts';
 import {
   missingTestFiles,
   untestedPackages,
   whyUnsupported,
-} from '../../../framework/go/course/node-test-suite.ts';
-import type { CourseTest, TestSuite } from '../../../framework/go/course/node-test-suite.ts';
-import { editionName, labNumberIn, type Edition } from '../../../framework/go/build/edition.ts';
-import { assignLabs, type LabCopy } from '../../../framework/go/build/node-copies.ts';
-import { isGoCode, rejectReferenceForGo } from '../../../framework/go/wasm/node-loader.ts';
+} from '../../go/course/node-test-suite.ts';
+import type { CourseTest, TestSuite } from '../../go/course/node-test-suite.ts';
+import { editionName, labNumberIn, type Edition } from '../../go/build/edition.ts';
+import { assignLabs, type LabCopy } from '../../go/build/node-copies.ts';
+import { isGoCode, rejectReferenceForGo } from '../../go/wasm/node-loader.ts';
 import {
   aboutOf,
   findModules,
   findRenamedPackages,
   type LabModule,
-} from '../../../framework/go/build/node-module.ts';
+} from '../../go/build/node-module.ts';
 import { gradedTests, layersOf, solutionExports, type GradedTest } from '../grading.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';

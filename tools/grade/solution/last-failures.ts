@@ -2,8 +2,8 @@
  * Decides which stored failures `grade` and `test` run first, which they repeat for
  * `--only-failed`, and which they forget.
  */
-import type { TestResult } from '../../../framework/go/course/node-test-runner.ts';
-import type { CourseTest } from '../../../framework/go/course/node-test-suite.ts';
+import type { TestResult } from '../../go/course/node-test-runner.ts';
+import type { CourseTest } from '../../go/course/node-test-suite.ts';
 import {
   hasSeed,
   isSeedRange,

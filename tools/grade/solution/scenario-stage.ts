@@ -1,6 +1,6 @@
 /** Grades with scenarios of the simulator: ports of the official tests, and additional ones. */
 import { availableParallelism, loadavg } from 'node:os';
-import { isGoCode } from '../../../framework/go/wasm/node-loader.ts';
+import { isGoCode } from '../../go/wasm/node-loader.ts';
 import { seedCount } from '../../../framework/definitions/define/seed-range.ts';
 import { isAsExpected, type RunResult } from '../../../framework/definitions/judge/result.ts';
 import { sum } from '../../../framework/common/sum.ts';

@@ -1,6 +1,6 @@
 /** The stages in which a grade runs its tests. */
-import { TEST_PACKAGES } from '../../../framework/go/build/course-packages.ts';
-import type { CourseTest, TestSuite } from '../../../framework/go/course/node-test-suite.ts';
+import { TEST_PACKAGES } from '../../go/build/course-packages.ts';
+import type { CourseTest, TestSuite } from '../../go/course/node-test-suite.ts';
 import type { GradedTest } from '../grading.ts';
 import type { Authorship } from '../authorship.ts';
 import type { CodeInfo } from '../../../framework/loader/user-code/code-info.ts';

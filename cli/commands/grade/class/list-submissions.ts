@@ -1,5 +1,5 @@
 import { basename, resolve } from 'node:path';
-import { isGoModule } from '../../../../framework/go/wasm/node-loader.ts';
+import { isGoModule } from '../../../../tools/go/wasm/node-loader.ts';
 import { filesLike } from '../../../options/input-files.ts';
 import { isBeside } from '../../../../tools/grade/class/unpack.ts';
 import { isOutput } from '../../../../framework/common/node-outputs.ts';

@@ -1,4 +1,4 @@
-import { isGoCode } from '../../../../framework/go/wasm/node-loader.ts';
+import { isGoCode } from '../../../../tools/go/wasm/node-loader.ts';
 import { exportsBelow } from '../../../../framework/loader/user-code/node-source-folder.ts';
 import { courseLayers } from '../../../../scenarios/lab-components.ts';
 

@@ -6,7 +6,7 @@ import { groupOf, type FieldChange, type RawSite } from './raw-trace.ts';
 import type { Actor } from './trace-builder.ts';
 import type { TracedRaft } from './traced-raft.ts';
 import { RAFT_CHECKS } from '../../../../raft/checking/check-names.ts';
-import type { Pointer } from '../../../definitions/define/diagnosis.ts';
+import type { Pointer } from '../../../../framework/definitions/define/diagnosis.ts';
 
 export const APPLY_ORDER = 'a server applies entries in order';
 export const SNAPSHOT_COVERAGE = 'the saved snapshot covers the entries that the log has discarded';

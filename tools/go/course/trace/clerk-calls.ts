@@ -1,5 +1,5 @@
 /** Finds the call of a clerk or controller that a failed test is about, and lists its RPCs. */
-import { groupBy } from '../../../common/group-by.ts';
+import { groupBy } from '../../../../framework/common/group-by.ts';
 import type { TestOutcome } from '../test-output.ts';
 import { groupOf } from './raw-trace.ts';
 import { errOf, type Rpc } from './rpcs.ts';

@@ -1,8 +1,12 @@
 /** Converts the raw records of a native run to a trace that `view` and `replay` can show. */
-import type { Revealed } from '../../../definitions/define/revealed.ts';
-import type { Recording, CodeSite, SendingStep } from '../../../definitions/recording/recording.ts';
-import type { IgnoredAdvice } from '../../../definitions/define/check-class.ts';
-import { StepLog } from '../../../definitions/recording/step-log.ts';
+import type { Revealed } from '../../../../framework/definitions/define/revealed.ts';
+import type {
+  Recording,
+  CodeSite,
+  SendingStep,
+} from '../../../../framework/definitions/recording/recording.ts';
+import type { IgnoredAdvice } from '../../../../framework/definitions/define/check-class.ts';
+import { StepLog } from '../../../../framework/definitions/recording/step-log.ts';
 import type { Trace } from '../../../../sim/index.ts';
 import type { RecordedCode } from '../../record/code-tables.ts';
 import {

@@ -2,7 +2,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { RunResult } from '../../../definitions/judge/result.ts';
+import type { RunResult } from '../../../../framework/definitions/judge/result.ts';
 import { watchRaft } from '../../../../scenarios/lab3-raft/node-go-watch.ts';
 import { findModule } from '../../build/node-module.ts';
 import { explanationText, hasGo, withFiles } from '../../testing/node-solutions.ts';

@@ -1,9 +1,12 @@
-import type { Pack } from '../../../pack/pack.ts';
-import type { Start } from '../../../definitions/recording/recording.ts';
-import type { RunResult } from '../../../definitions/judge/result.ts';
+import type { Pack } from '../../../../framework/pack/pack.ts';
+import type { Start } from '../../../../framework/definitions/recording/recording.ts';
+import type { RunResult } from '../../../../framework/definitions/judge/result.ts';
 import type { TestOutcome } from '../test-output.ts';
 import type { BrokenRule } from './blame.ts';
-import type { CitedMessage, Diagnosis } from '../../../definitions/define/diagnosis.ts';
+import type {
+  CitedMessage,
+  Diagnosis,
+} from '../../../../framework/definitions/define/diagnosis.ts';
 
 /** The facts about a failed test of the course from which its explanation starts. */
 export interface FailureFacts extends Pick<RunResult, 'event' | 'subject'> {

@@ -3,7 +3,7 @@ import type {
   RecordedEvent,
   Recording,
   CodeSite,
-} from '../../../definitions/recording/recording.ts';
+} from '../../../../framework/definitions/recording/recording.ts';
 import { studentFrames, type RawSite } from './raw-trace.ts';
 
 /** A recorded step, with the event in which it ran. */

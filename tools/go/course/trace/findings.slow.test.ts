@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { failureTimeline } from '../../../explain/timeline/timeline.ts';
-import type { RunResult } from '../../../definitions/judge/result.ts';
-import { NO_RECORDING } from '../../../definitions/recording/recording.ts';
+import { failureTimeline } from '../../../../framework/explain/timeline/timeline.ts';
+import type { RunResult } from '../../../../framework/definitions/judge/result.ts';
+import { NO_RECORDING } from '../../../../framework/definitions/recording/recording.ts';
 import { watchRaft } from '../../../../scenarios/lab3-raft/node-go-watch.ts';
 import { NO_CODE } from '../../record/code-tables.ts';
 import type { RaftFields } from '../../wasm/raft-fields/raft-fields.ts';

@@ -2,9 +2,9 @@
  * Explains the tester's verdict "history is not linearizable", by checking the operations that it
  * has recorded with the same rules.
  */
-import { groupBy } from '../../../common/group-by.ts';
-import { explainViolation } from '../../../definitions/judge/explain-violation.ts';
-import { MAX_STEPS } from '../../../definitions/judge/linearizable.ts';
+import { groupBy } from '../../../../framework/common/group-by.ts';
+import { explainViolation } from '../../../../framework/definitions/judge/explain-violation.ts';
+import { MAX_STEPS } from '../../../../framework/definitions/judge/linearizable.ts';
 import {
   checkOperations,
   HistoryError,

@@ -1,5 +1,5 @@
 /** Follows the size of each server's saved Raft state, and when it last saved a new snapshot. */
-import { byName } from '../../../common/lists.ts';
+import { byName } from '../../../../framework/common/lists.ts';
 import type { RawRecord } from './raw-trace.ts';
 
 interface LastSave {

@@ -3,7 +3,7 @@
  * is read twice, because the tester names a server only after the server may have printed.
  */
 import { closeSync, openSync, readSync } from 'node:fs';
-import { readableLine } from '../../../definitions/recording/printed-line.ts';
+import { readableLine } from '../../../../framework/definitions/recording/printed-line.ts';
 import type { Trace } from '../../../../sim/index.ts';
 import { convertTrace, type ConvertedTrace, type TraceContext } from './convert-trace.ts';
 import { FAILURE, type RawRecord } from './raw-trace.ts';

@@ -2,10 +2,10 @@
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { Trace } from '../../../../sim/index.ts';
-import type { Pack } from '../../../pack/pack.ts';
-import { withDiagnosis } from '../../../definitions/recording/diagnosis.ts';
-import type { Recording } from '../../../definitions/recording/recording.ts';
-import { UserCodeError } from '../../../common/user-code-error.ts';
+import type { Pack } from '../../../../framework/pack/pack.ts';
+import { withDiagnosis } from '../../../../framework/definitions/recording/diagnosis.ts';
+import type { Recording } from '../../../../framework/definitions/recording/recording.ts';
+import { UserCodeError } from '../../../../framework/common/user-code-error.ts';
 import { findToolchain } from '../../build/node-toolchain.ts';
 import { NO_CODE, type RecordedCode } from '../../record/code-tables.ts';
 import { inferFields } from '../../wasm/node-program.ts';

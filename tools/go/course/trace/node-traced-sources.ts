@@ -1,5 +1,5 @@
 /** Inserts the calls to the tracer in ../tracer/ into a module, without moving any line. */
-import { UserCodeError } from '../../../common/user-code-error.ts';
+import { UserCodeError } from '../../../../framework/common/user-code-error.ts';
 import { withInsertions, type Insertion } from '../../build/loops.ts';
 import type { LabModule } from '../../build/node-module.ts';
 import { functionsIn, maskCommentsAndLiterals, statementsIn } from '../../build/source-text.ts';
@@ -110,8 +110,8 @@ export function tracedSources(
   usesLabrpc: boolean,
 ): Map<string, string> {
   const files = new Map([
-    ...ownPackage(module, 'framework/go/course/tracer', TRACER_PACKAGE),
-    ...ownPackage(module, 'framework/go/record/recorder', RECORDER_PACKAGE),
+    ...ownPackage(module, 'tools/go/course/tracer', TRACER_PACKAGE),
+    ...ownPackage(module, 'tools/go/record/recorder', RECORDER_PACKAGE),
   ]);
   if (usesLabrpc && !sources.has('labrpc/labrpc.go'))
     throw new UserCodeError('there is no labrpc/labrpc.go');

@@ -1,4 +1,4 @@
-import { OMITTED_ELEMENT } from '../../../common/value-text.ts';
+import { OMITTED_ELEMENT } from '../../../../framework/common/value-text.ts';
 
 /** The number of a list's elements that ../tracer/json.go encodes. The rest are empty strings. */
 const MAX_ELEMENTS = 12;

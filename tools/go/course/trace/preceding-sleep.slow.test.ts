@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Trace, type TraceRecord } from '../../../../sim/index.ts';
-import type { CodeSite } from '../../../definitions/recording/recording.ts';
+import type { CodeSite } from '../../../../framework/definitions/recording/recording.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
 import { sleepBefore } from './preceding-sleep.ts';
 

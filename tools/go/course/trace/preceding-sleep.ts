@@ -3,7 +3,7 @@
  * of all goroutines that ran at about the same time, so only the recorded steps can link the two.
  */
 import type { TraceRecord } from '../../../../sim/index.ts';
-import type { CodeSite } from '../../../definitions/recording/recording.ts';
+import type { CodeSite } from '../../../../framework/definitions/recording/recording.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
 import { findStatement, type FoundStep } from './find-step.ts';
 import { WAKE_US } from './trace-builder.ts';

@@ -1,6 +1,6 @@
 /** Checks Raft's invariants on the trace of a native run, and finds their violations. */
-import type { IgnoredAdvice } from '../../../definitions/define/check-class.ts';
-import { problemOf } from '../../../harness/run/check-condition.ts';
+import type { IgnoredAdvice } from '../../../../framework/definitions/define/check-class.ts';
+import { problemOf } from '../../../../framework/harness/run/check-condition.ts';
 import { InvariantViolation } from '../../../../sim/index.ts';
 import type { InvariantWatch, WatchInvariants } from '../../wasm/raft-fields/invariant-watch.ts';
 import type { RaftFields } from '../../wasm/raft-fields/raft-fields.ts';

@@ -2,9 +2,9 @@
  * Explains the failures of Raft's tests from what the tester itself can see: the results of Start,
  * the messages on applyCh, and the RPCs. None of this depends on Raft's fields.
  */
-import type { Start } from '../../../definitions/recording/recording.ts';
-import type { CitedMessage } from '../../../definitions/define/diagnosis.ts';
-import { largestGroups } from '../../../common/group-by.ts';
+import type { Start } from '../../../../framework/definitions/recording/recording.ts';
+import type { CitedMessage } from '../../../../framework/definitions/define/diagnosis.ts';
+import { largestGroups } from '../../../../framework/common/group-by.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
 import { findStatement, resultsOf } from './find-step.ts';
 import { raftRequest } from './raft-requests.ts';

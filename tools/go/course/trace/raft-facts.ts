@@ -1,6 +1,10 @@
 /** Chooses between a broken rule, a stall and the tester's own view to explain a test of Raft. */
-import { startAt } from '../../../definitions/recording/diagnosis.ts';
-import { isChange, writeText, type Start } from '../../../definitions/recording/recording.ts';
+import { startAt } from '../../../../framework/definitions/recording/diagnosis.ts';
+import {
+  isChange,
+  writeText,
+  type Start,
+} from '../../../../framework/definitions/recording/recording.ts';
 import type { TestOutcome } from '../test-output.ts';
 import type { BrokenRule } from './blame.ts';
 import type { ConvertedTrace } from './convert-trace.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { watchRaft } from '../../../../scenarios/lab3-raft/node-go-watch.ts';
-import { eventLines } from '../../../report/text/event.ts';
+import { eventLines } from '../../../../framework/report/text/event.ts';
 import { NO_CODE } from '../../record/code-tables.ts';
 import { parseTestOutput } from '../test-output.ts';
 import { convertTrace } from './convert-trace.ts';

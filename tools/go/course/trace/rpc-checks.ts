@@ -6,7 +6,7 @@ import type { Arrival, Departure } from './rpc-rules.ts';
 import { fieldOf, type Rpc } from './rpcs.ts';
 import type { TraceBuilder } from './trace-builder.ts';
 import type { FieldChange } from './raw-trace.ts';
-import type { Pointer } from '../../../definitions/define/diagnosis.ts';
+import type { Pointer } from '../../../../framework/definitions/define/diagnosis.ts';
 
 /** The state in which a handler has found its server. */
 interface Handling {

@@ -1,5 +1,5 @@
 /** Converts the raw records of RPCs to sends, deliveries and losses. */
-import type { MessageId } from '../../../definitions/define/diagnosis.ts';
+import type { MessageId } from '../../../../framework/definitions/define/diagnosis.ts';
 import { withPaperNames } from '../../wasm/raft-fields/paper-names.ts';
 import { withOmitted } from './omitted-elements.ts';
 import { nodeName, studentFrames, type RawRecord } from './raw-trace.ts';

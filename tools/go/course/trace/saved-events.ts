@@ -4,9 +4,12 @@
  * is one. Both runs have the same virtual times, so an event is found by its node, kind and time.
  */
 import { isEvent, type Trace, type TraceRecord } from '../../../../sim/index.ts';
-import { groupBy } from '../../../common/group-by.ts';
-import type { RecordedEvent, SendingStep } from '../../../definitions/recording/recording.ts';
-import type { MessageId } from '../../../definitions/define/diagnosis.ts';
+import { groupBy } from '../../../../framework/common/group-by.ts';
+import type {
+  RecordedEvent,
+  SendingStep,
+} from '../../../../framework/definitions/recording/recording.ts';
+import type { MessageId } from '../../../../framework/definitions/define/diagnosis.ts';
 
 export class SavedEvents {
   private readonly trace: Trace;

@@ -1,7 +1,7 @@
 /** Records a traced run again, with the window of code that a question needs. */
 import { isEvent, type Trace } from '../../../../sim/index.ts';
-import { UserCodeError } from '../../../common/user-code-error.ts';
-import type { Recording } from '../../../definitions/recording/recording.ts';
+import { UserCodeError } from '../../../../framework/common/user-code-error.ts';
+import type { Recording } from '../../../../framework/definitions/recording/recording.ts';
 import { KEPT_BYTES, windowUntil, type CodeQuestion, type CodeWindow } from './code-window.ts';
 import { convertTrace, type TraceContext } from './convert-trace.ts';
 import type { RawTrace } from './raw-trace.ts';

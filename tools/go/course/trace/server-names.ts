@@ -1,4 +1,4 @@
-import { groupBy } from '../../../common/group-by.ts';
+import { groupBy } from '../../../../framework/common/group-by.ts';
 import { nodeName, type RawRecord } from './raw-trace.ts';
 
 /**

@@ -1,5 +1,5 @@
 /** Finds an earlier call of a clerk that has spoiled the result which the tester rejects. */
-import type { Recording, Start } from '../../../definitions/recording/recording.ts';
+import type { Recording, Start } from '../../../../framework/definitions/recording/recording.ts';
 import type { Subject } from '../../../../sim/index.ts';
 import { describeCall, type ClerkCall } from './clerk-calls.ts';
 import type { ConvertedTrace } from './convert-trace.ts';

@@ -1,5 +1,5 @@
 /** Groups the records of a native run into the events of Faultlab's trace format. */
-import { TEST_STEPS, type Revealed } from '../../../definitions/define/revealed.ts';
+import { TEST_STEPS, type Revealed } from '../../../../framework/definitions/define/revealed.ts';
 import { Trace, type TraceRecord } from '../../../../sim/index.ts';
 import { nodeName, type RawRecord } from './raw-trace.ts';
 import type { SavedEvents } from './saved-events.ts';

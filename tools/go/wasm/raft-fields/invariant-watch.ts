@@ -1,5 +1,5 @@
 /** The interface to Raft's invariants, which the scenarios of lab 3 implement. */
-import type { Tester } from '../../../definitions/define/tester.ts';
+import type { Tester } from '../../../../framework/definitions/define/tester.ts';
 import type { RaftView } from '../../../../raft/index.ts';
 import type { World } from '../../../../sim/index.ts';
 

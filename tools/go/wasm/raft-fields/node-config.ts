@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
-import { FileError } from '../../../common/file-error.ts';
-import { parseJson, validate } from '../../../definitions/files/json-file.ts';
-import { UserCodeError } from '../../../common/user-code-error.ts';
+import { FileError } from '../../../../framework/common/file-error.ts';
+import { parseJson, validate } from '../../../../framework/definitions/files/json-file.ts';
+import { UserCodeError } from '../../../../framework/common/user-code-error.ts';
 import type { LabModule } from '../../build/node-module.ts';
 
 /** The name of the optional configuration file next to a solution's labs or its go.mod. */

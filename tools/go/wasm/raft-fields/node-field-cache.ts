@@ -6,19 +6,19 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { cloneBuild } from '../../../common/node-clone.ts';
-import { packageFile } from '../../../common/node-package-file.ts';
-import { UserCodeError } from '../../../common/user-code-error.ts';
+import { cloneBuild } from '../../../../framework/common/node-clone.ts';
+import { packageFile } from '../../../../framework/common/node-package-file.ts';
+import { UserCodeError } from '../../../../framework/common/user-code-error.ts';
 import type { GoConfig } from './node-config.ts';
 import { withoutFields, type Inference } from './node-infer-fields.ts';
-import { writeFile } from '../../../common/node-write-file.ts';
+import { writeFile } from '../../../../framework/common/node-write-file.ts';
 
 /** How long to wait for another thread that is running the inference, in ms of real time. */
 const TIMEOUT_MS = 60_000;
 
 /** The folders of Faultlab whose code runs during an inference and can change its result. */
 const INFERENCE_FOLDERS = [
-  'framework/go',
+  'tools/go',
   'sim',
   'raft',
   'framework/harness/run',

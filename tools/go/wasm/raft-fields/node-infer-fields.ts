@@ -4,7 +4,7 @@
  * only as far as it has passed the invariants in a trial run on a perfect network. If a failure
  * of that run cannot be due to the guess, it is reported as a bug and the checks stay on.
  */
-import { UserCodeError } from '../../../common/user-code-error.ts';
+import { UserCodeError } from '../../../../framework/common/user-code-error.ts';
 import type { Edition } from '../../build/edition.ts';
 import {
   FieldMatcher,

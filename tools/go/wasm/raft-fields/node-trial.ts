@@ -1,6 +1,6 @@
-import { problemOf } from '../../../harness/run/check-condition.ts';
-import type { Tester } from '../../../definitions/define/tester.ts';
-import { nodeHost } from '../../../harness/run/node-host.ts';
+import { problemOf } from '../../../../framework/harness/run/check-condition.ts';
+import type { Tester } from '../../../../framework/definitions/define/tester.ts';
+import { nodeHost } from '../../../../framework/harness/run/node-host.ts';
 import { applier, diskPersister, type Raft } from '../../../../raft/index.ts';
 import { InvariantViolation, World, type Env } from '../../../../sim/index.ts';
 import type { Start } from '../go-process.ts';
