@@ -138,7 +138,7 @@ async function fail(error: unknown): Promise<number> {
     .map((word) => /^(?:--reporter=)?gradescope=(.+)/s.exec(word)?.[1])
     .find(Boolean);
   if (command === 'grade' && results !== undefined && exitCode !== ExitCode.asExpected) {
-    const { writeGradescopeError } = await import('./reporters/gradescope-error.ts');
+    const { writeGradescopeError } = await import('./course/gradescope-error.ts');
     writeGradescopeError(results, words, error instanceof Error ? error.message : String(error));
   }
   return exitCode;

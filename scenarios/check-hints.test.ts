@@ -7,7 +7,7 @@ import { checkClasses } from './check-classes.ts';
 import { gradedTests, hintOn } from '../tools/grade/grading.ts';
 import { worldHints } from '../tools/grade/world-hints.ts';
 import { Registry } from '../framework/pack/registry.ts';
-import { suiteOf } from '../tools/grade/suite.ts';
+import { suiteOf } from './suite.ts';
 
 /** Returns the check names in a lab's sources, from calls such as `t.expect('name', ...)`. */
 function checksIn(folder: string): string[] {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { packs } from './catalogue.ts';
 import { gradedTests, labsOf, layersOf } from '../tools/grade/grading.ts';
-import { suiteOf } from '../tools/grade/suite.ts';
+import { suiteOf } from './suite.ts';
 
 describe('selecting the tests to grade', () => {
   test.each([

@@ -1,5 +1,5 @@
-import type { CourseFigure, Pack } from '../../framework/pack/pack.ts';
-import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import type { CourseFigure, Pack } from '../framework/pack/pack.ts';
+import type { Scenario } from '../framework/definitions/define/scenario.ts';
 
 /** One of the course's tests, as listed by `faultlab suite`. */
 export interface SuiteTest {

@@ -1,7 +1,7 @@
 import pc from 'picocolors';
 import { packs } from '../../scenarios/catalogue.ts';
 import type { Pack } from '../../framework/pack/pack.ts';
-import { suiteOf } from '../../tools/grade/suite.ts';
+import { suiteOf } from '../../scenarios/suite.ts';
 import { VERSION } from '../../framework/common/version.ts';
 import { inOrder } from '../../framework/loader/workers/in-order.ts';
 import { availableCores } from '../../framework/loader/workers/node-cores.ts';

@@ -1,7 +1,7 @@
 import type { Command, Option } from 'commander';
 import { schedules } from '../../framework/definitions/define/world-choices.ts';
 import { packs } from '../../scenarios/loaded-packs.ts';
-import { labsAndParts, suiteOf } from '../../tools/grade/suite.ts';
+import { labsAndParts, suiteOf } from '../../scenarios/suite.ts';
 import {
   clockProfiles,
   diskProfiles,

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
-import { SUPPORTED_GO } from '../../../tools/go/build/node-toolchain.ts';
+import { SUPPORTED_GO } from '../../tools/go/build/node-toolchain.ts';
 import { checkGo, untestedWarning } from './check-go.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultlab-doctor-'));

@@ -1,12 +1,12 @@
 import { tmpdir } from 'node:os';
-import { deterministicRuntime } from '../../../tools/go/course/node-runtime-patches.ts';
-import { patchedLibrary } from '../../../tools/go/wasm/node-patches.ts';
+import { deterministicRuntime } from '../../tools/go/course/node-runtime-patches.ts';
+import { patchedLibrary } from '../../tools/go/wasm/node-patches.ts';
 import {
   compareVersions,
   findToolchain,
   SUPPORTED_GO,
-} from '../../../tools/go/build/node-toolchain.ts';
-import { isUsage } from '../../../framework/common/usage-error.ts';
+} from '../../tools/go/build/node-toolchain.ts';
+import { isUsage } from '../../framework/common/usage-error.ts';
 
 /** The state of the Go installation. Go is optional, so a problem does not fail `doctor`. */
 export interface GoCheck {

@@ -1,7 +1,7 @@
 /** Leaves results for Gradescope after an error, even one in the command's arguments. */
 import { unscoredResults } from '../../tools/grade/report/node-gradescope.ts';
 import { writeFile } from '../../framework/common/node-write-file.ts';
-import { rejectSubmittedOutputs } from '../options/submitted-outputs.ts';
+import { rejectSubmittedOutputs } from './options/submitted-outputs.ts';
 import { checkOutputs } from '../options/output-options.ts';
 import { rejectIfRead } from '../../framework/common/node-outputs.ts';
 

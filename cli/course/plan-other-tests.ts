@@ -1,11 +1,11 @@
 /** Chooses the tests that a sweep of a lab or system runs in addition to its scenario. */
 import { relative } from 'node:path';
-import { findModules } from '../../../tools/go/build/node-module.ts';
-import { findGoStubs } from '../../../tools/go/build/node-unwritten.ts';
-import type { Stub } from '../../../framework/loader/user-code/stubs.ts';
-import { isGoCode } from '../../../tools/go/wasm/node-loader.ts';
-import { scenariosForGo } from '../../../tools/grade/go/go-scenarios.ts';
-import { markUnstarted } from '../../../tools/grade/go/unstarted-packages.ts';
+import { findModules } from '../../tools/go/build/node-module.ts';
+import { findGoStubs } from '../../tools/go/build/node-unwritten.ts';
+import type { Stub } from '../../framework/loader/user-code/stubs.ts';
+import { isGoCode } from '../../tools/go/wasm/node-loader.ts';
+import { scenariosForGo } from '../../tools/grade/go/go-scenarios.ts';
+import { markUnstarted } from '../../tools/grade/go/unstarted-packages.ts';
 import {
   gradedTests,
   layersOf,
@@ -13,27 +13,23 @@ import {
   scenarioNamed,
   solutionExports,
   type GradedTest,
-} from '../../../tools/grade/grading.ts';
-import { planTests } from '../../../tools/grade/plan.ts';
-import { mainScenariosOf, type Pack } from '../../../framework/pack/pack.ts';
-import { userFile } from '../../../framework/loader/user-code/node-user-code.ts';
-import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
-import {
-  fixtureOfTest,
-  type PlannedSweep,
-  type OtherTestsPlan,
-} from '../../running/other-tests.ts';
-import { Runs, type OtherFixture } from '../../runs.ts';
-import { notWritten } from '../../../framework/harness/sweep/other-tests.ts';
-import { someTests } from '../../../framework/report/text/other-tests.ts';
-import { groupBy } from '../../../framework/common/group-by.ts';
-import { byPart, costOf } from '../../../tools/grade/test-order.ts';
-import { unwrittenPart } from '../../../tools/grade/outcome.ts';
-import { resizedTests, ungradedTests } from './ungraded-tests.ts';
-import { neededStubs, stubsByTest } from '../../../tools/grade/solution/unwritten-parts.ts';
-import { OWN_SEEDS, type SweptPart } from '../../../framework/definitions/files/other-tests.ts';
-import type { CodeInfo } from '../../../framework/loader/user-code/code-info.ts';
-import { UserCodeError } from '../../../framework/common/user-code-error.ts';
+} from '../../tools/grade/grading.ts';
+import { planTests } from '../../tools/grade/plan.ts';
+import { mainScenariosOf, type Pack } from '../../framework/pack/pack.ts';
+import { userFile } from '../../framework/loader/user-code/node-user-code.ts';
+import { catalogueFor } from '../../scenarios/node-on-demand.ts';
+import { fixtureOfTest, type PlannedSweep, type OtherTestsPlan } from '../running/other-tests.ts';
+import { Runs, type OtherFixture } from '../runs.ts';
+import { notWritten } from '../../framework/harness/sweep/other-tests.ts';
+import { someTests } from '../../framework/report/text/other-tests.ts';
+import { groupBy } from '../../framework/common/group-by.ts';
+import { byPart, costOf } from '../../tools/grade/test-order.ts';
+import { unwrittenPart } from '../../tools/grade/outcome.ts';
+import { resizedTests, ungradedTests } from './running/ungraded-tests.ts';
+import { neededStubs, stubsByTest } from '../../tools/grade/solution/unwritten-parts.ts';
+import { OWN_SEEDS, type SweptPart } from '../../framework/definitions/files/other-tests.ts';
+import type { CodeInfo } from '../../framework/loader/user-code/code-info.ts';
+import { UserCodeError } from '../../framework/common/user-code-error.ts';
 
 /** A test, and the reason why it is skipped, if it is. */
 interface Candidate {
@@ -57,7 +53,7 @@ export async function planOtherTests(runs: Runs): Promise<PlannedSweep> {
   const main = runs.info.name;
   const { packs } = await (runs.options.pack === undefined
     ? catalogueFor({ scenario: main, impl })
-    : import('../../../scenarios/loaded-packs.ts'));
+    : import('../../scenarios/loaded-packs.ts'));
   const pack = packWithScenario(packs, main)!;
   const labs = [String(pack.lab ?? pack.name)];
   const code =

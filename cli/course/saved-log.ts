@@ -1,13 +1,13 @@
 /** `replay --log` for a test of the course whose whole log was saved. */
 import { once } from 'node:events';
-import type { LogLine } from '../../../tools/go/course/trace/node-outline.ts';
-import { formatLogLine, logColumns, readLog } from '../../../tools/grade/go/log-file.ts';
-import { UsageError } from '../../../framework/common/usage-error.ts';
-import { visible } from '../../../framework/report/fold.ts';
-import { pageWidth } from '../../../framework/report/text/node-width.ts';
-import { counted } from '../../../framework/report/text/run.ts';
-import { print } from '../../terminal/output.ts';
-import type { View } from '../../terminal/trace-view.ts';
+import type { LogLine } from '../../tools/go/course/trace/node-outline.ts';
+import { formatLogLine, logColumns, readLog } from '../../tools/grade/go/log-file.ts';
+import { UsageError } from '../../framework/common/usage-error.ts';
+import { visible } from '../../framework/report/fold.ts';
+import { pageWidth } from '../../framework/report/text/node-width.ts';
+import { counted } from '../../framework/report/text/run.ts';
+import { print } from '../terminal/output.ts';
+import type { View } from '../terminal/trace-view.ts';
 
 /** A selection with more characters is streamed in the format of the file, without columns. */
 const PAGE_CHARACTERS = 2 ** 18;

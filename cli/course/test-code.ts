@@ -1,16 +1,16 @@
 /** Finds the code for a question about a saved run of one of the course's tests. */
-import type { CodeQuestion } from '../../../tools/go/course/trace/code-window.ts';
-import type { Recording } from '../../../framework/definitions/recording/recording.ts';
-import { WorkersClosed } from '../../../framework/loader/workers/node-thread.ts';
-import type { TraceFilter } from '../../../framework/report/trace/filter.ts';
-import { recordingOfEvents } from '../../../framework/report/trace/message-origins.ts';
-import { lastEventAt } from '../../../framework/report/step/run-events.ts';
-import { Trace } from '../../../sim/index.ts';
-import { hasSavedCode, type SavedTestRun } from '../../../tools/grade/go/saved-trace.ts';
-import { onInterrupt } from '../../terminal/interrupt.ts';
-import { warn } from '../../terminal/output.ts';
-import { validateView, type View } from '../../terminal/trace-view.ts';
-import { during } from '../../terminal/progress.ts';
+import type { CodeQuestion } from '../../tools/go/course/trace/code-window.ts';
+import type { Recording } from '../../framework/definitions/recording/recording.ts';
+import { WorkersClosed } from '../../framework/loader/workers/node-thread.ts';
+import type { TraceFilter } from '../../framework/report/trace/filter.ts';
+import { recordingOfEvents } from '../../framework/report/trace/message-origins.ts';
+import { lastEventAt } from '../../framework/report/step/run-events.ts';
+import { Trace } from '../../sim/index.ts';
+import { hasSavedCode, type SavedTestRun } from '../../tools/grade/go/saved-trace.ts';
+import { onInterrupt } from '../terminal/interrupt.ts';
+import { warn } from '../terminal/output.ts';
+import { validateView, type View } from '../terminal/trace-view.ts';
+import { during } from '../terminal/progress.ts';
 
 /** A process starts to record at its next RPC or Unlock, so its window opens this much earlier. */
 const LEAD_MS = 1000;
@@ -41,7 +41,7 @@ export async function codeOfField(
 async function codeFor(test: SavedTestRun, question: CodeQuestion): Promise<Recording | undefined> {
   const { recording, result } = test.report;
   if (hasSavedCode(test, question.first, question.last)) return recording;
-  const { recordAgain } = await import('../../../tools/grade/go/record-again.ts');
+  const { recordAgain } = await import('../../tools/grade/go/record-again.ts');
   const again = await during(
     `repeating ${result.scenario} to record its code`,
     recordAgain(test, question, onInterrupt()),

@@ -61,7 +61,7 @@ function addMatrix(bugs: Command): void {
     .option('--json', 'print one line of JSON per bug, then a summary')
     .addHelpText('after', '\nExit codes: 0 all bugs caught, 1 a bug was missed, 130 interrupted.');
   withPacks(command).action(async (ids, options) => {
-    const { matrixCommand } = await import('../commands/matrix/matrix.ts');
+    const { matrixCommand } = await import('../course/commands/matrix/matrix.ts');
     process.exitCode = await matrixCommand(ids, options);
   });
 }

@@ -1,6 +1,6 @@
 /** Options and help of the commands that test a lab solution. */
 import type { Command } from 'commander';
-import { gradeHelp } from '../commands/grade/help.ts';
+import { gradeHelp } from '../course/commands/grade/help.ts';
 import {
   collect,
   referenceOption,
@@ -53,7 +53,7 @@ export function addGrade(root: Command): void {
     gradeHelp,
   );
   withPacks(command).action(async (files, options) => {
-    const { gradeCommand } = await import('../commands/grade/grade.ts');
+    const { gradeCommand } = await import('../course/commands/grade/grade.ts');
     process.exitCode = await gradeCommand(files, options);
   });
 }
@@ -108,7 +108,7 @@ export function addTest(root: Command): void {
   withResultOptions(command, 'print one line of JSON per test')
     .addHelpText('after', TEST_HELP)
     .action(async (folder, options) => {
-      const { testCommand } = await import('../commands/test/test.ts');
+      const { testCommand } = await import('../course/commands/test/test.ts');
       process.exitCode = await testCommand(folder, options);
     });
 }
@@ -127,7 +127,7 @@ export function addSuite(root: Command): void {
     .option('--jobs <n>', JOBS);
   withResultOptions(command, 'print one line of JSON per test, then a summary');
   withCodeOptions(command).action(async (options) => {
-    const { suiteCommand } = await import('../commands/suite.ts');
+    const { suiteCommand } = await import('../course/commands/suite.ts');
     process.exitCode = await suiteCommand(options);
   });
 }

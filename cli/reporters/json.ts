@@ -1,7 +1,7 @@
 import { statusOf } from '../../tools/grade/grade-rows.ts';
 import { printJson } from '../terminal/output.ts';
 import { ProgressLine } from '../terminal/progress.ts';
-import { gradeProgress } from './grade/progress.ts';
+import { gradeProgress } from '../course/reporters/progress.ts';
 import { together, type Reporter } from './reporter.ts';
 import type { OtherRun } from '../../framework/harness/sweep/other-tests.ts';
 

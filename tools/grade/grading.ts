@@ -5,7 +5,7 @@ import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { seedCount, type SeedRange } from '../../framework/definitions/define/seed-range.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { storedCheckName, PREMISE } from '../../framework/definitions/define/stored-check-names.ts';
-import { ofLab, suiteOf } from './suite.ts';
+import { ofLab, suiteOf } from '../../scenarios/suite.ts';
 import { worldHints } from './world-hints.ts';
 
 /** A limit on a unit's points in percent, and its reason as a clause that can follow "because". */

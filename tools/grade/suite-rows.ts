@@ -2,7 +2,7 @@ import { Digest } from '../../sim/index.ts';
 import type { CourseFigure } from '../../framework/pack/pack.ts';
 import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
 import { failureOf, type RunFailure } from '../../framework/definitions/judge/run-failure.ts';
-import type { SuiteTest } from './suite.ts';
+import type { SuiteTest } from '../../scenarios/suite.ts';
 import type { Verdict } from '../../framework/definitions/define/verdict.ts';
 import { ExitCode, worstExitCode } from '../../framework/definitions/judge/exit-code.ts';
 import {

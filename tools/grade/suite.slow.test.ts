@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { packs } from '../../scenarios/catalogue.ts';
-import { labsAndParts, ofLab, suiteOf } from './suite.ts';
+import { labsAndParts, ofLab, suiteOf } from '../../scenarios/suite.ts';
 
 const all = suiteOf(packs);
 const lab3 = ofLab(all, '3');

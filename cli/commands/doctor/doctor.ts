@@ -12,7 +12,7 @@ import { availableCores } from '../../../framework/loader/workers/node-cores.ts'
 import { Fixture } from '../../../framework/loader/load/node-fixture.ts';
 import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
-import { checkGo, type GoCheck } from './check-go.ts';
+import { checkGo, type GoCheck } from '../../course/check-go.ts';
 import { nodeProblems } from './check-node.ts';
 import { knownDigests } from './known-digests.ts';
 import { print, printJson } from '../../terminal/output.ts';

@@ -1,36 +1,36 @@
-import { labPacks } from '../../scenarios/labs.ts';
-import { Registry } from '../../framework/pack/registry.ts';
-import { seedCount } from '../../framework/definitions/define/seed-range.ts';
-import type { KnownBug } from '../../framework/definitions/define/known-bug.ts';
-import { inOrder } from '../../framework/loader/workers/in-order.ts';
-import { labsAndParts, ofLab, suiteOf, type SuiteTest } from '../../tools/grade/suite.ts';
+import { labPacks } from '../../../scenarios/labs.ts';
+import { Registry } from '../../../framework/pack/registry.ts';
+import { seedCount } from '../../../framework/definitions/define/seed-range.ts';
+import type { KnownBug } from '../../../framework/definitions/define/known-bug.ts';
+import { inOrder } from '../../../framework/loader/workers/in-order.ts';
+import { labsAndParts, ofLab, suiteOf, type SuiteTest } from '../../../scenarios/suite.ts';
 import {
   besideStricter,
   suiteRow,
   summariseSuite,
   type SuiteRow,
-} from '../../tools/grade/suite-rows.ts';
-import { SuiteTable } from '../../tools/grade/report/suite.ts';
-import { UsageError } from '../../framework/common/usage-error.ts';
-import { onInterrupt } from '../terminal/interrupt.ts';
-import { jobsFor, type JobsOption } from '../options/jobs.ts';
-import { print, printJson } from '../terminal/output.ts';
-import { ProgressLine } from '../terminal/progress.ts';
-import { pageWidth } from '../../framework/report/text/node-width.ts';
-import { seedRange, parseBail } from '../options/seeds.ts';
+} from '../../../tools/grade/suite-rows.ts';
+import { SuiteTable } from '../../../tools/grade/report/suite.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
+import { onInterrupt } from '../../terminal/interrupt.ts';
+import { jobsFor, type JobsOption } from '../../options/jobs.ts';
+import { print, printJson } from '../../terminal/output.ts';
+import { ProgressLine } from '../../terminal/progress.ts';
+import { pageWidth } from '../../../framework/report/text/node-width.ts';
+import { seedRange, parseBail } from '../../options/seeds.ts';
 import { TestRunner } from '../running/test-runner.ts';
-import type { TestResults } from '../../tools/grade/run-test.ts';
-import type { CodeOptions } from '../options/fixture-options.ts';
-import { defaultSolution, hasLab } from '../options/project-code.ts';
-import { courseLayers } from '../../scenarios/lab-components.ts';
-import { unlessClosed } from '../../framework/loader/workers/node-workers.ts';
+import type { TestResults } from '../../../tools/grade/run-test.ts';
+import type { CodeOptions } from '../../options/fixture-options.ts';
+import { defaultSolution, hasLab } from '../../options/project-code.ts';
+import { courseLayers } from '../../../scenarios/lab-components.ts';
+import { unlessClosed } from '../../../framework/loader/workers/node-workers.ts';
 import { parseLabs } from '../options/labs.ts';
-import { printsText, type ReporterOptions } from '../options/reporters.ts';
-import type { Reporter } from '../reporters/reporter.ts';
-import { withReporter } from '../reporters/with-reporter.ts';
-import { suiteCases } from '../../tools/grade/report/test-cases.ts';
-import { Bail } from '../../framework/harness/sweep/bail.ts';
-import { counted } from '../../framework/report/text/words.ts';
+import { printsText, type ReporterOptions } from '../../options/reporters.ts';
+import type { Reporter } from '../../reporters/reporter.ts';
+import { withReporter } from '../../reporters/with-reporter.ts';
+import { suiteCases } from '../../../tools/grade/report/test-cases.ts';
+import { Bail } from '../../../framework/harness/sweep/bail.ts';
+import { counted } from '../../../framework/report/text/words.ts';
 
 export interface SuiteCommandOptions extends CodeOptions, JobsOption, ReporterOptions {
   readonly lab?: readonly string[] | undefined;
@@ -153,7 +153,7 @@ function chosenTests({ lab, impl }: SuiteCommandOptions, bug?: KnownBug): readon
 
 /** Looks up a bug among all systems. They are loaded only here, because the suite needs none. */
 async function knownBug(id: string): Promise<KnownBug> {
-  const { packs } = await import('../../scenarios/catalogue.ts');
+  const { packs } = await import('../../../scenarios/catalogue.ts');
   return new Registry(packs).bug(id);
 }
 

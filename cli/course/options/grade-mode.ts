@@ -1,5 +1,5 @@
 /** Chooses between a quick grade and a scored one. */
-import { UsageError } from '../../framework/common/usage-error.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
 
 /**
  * A quick grade runs each official test once, limits the time for Faultlab's scenarios, and has no

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { packs } from '../../scenarios/catalogue.ts';
+import { packs } from '../../../scenarios/catalogue.ts';
 import { parseLabs } from './labs.ts';
 
 test('--lab takes the names of labs, next to numbers, parts and systems', () => {

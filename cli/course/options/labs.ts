@@ -1,9 +1,9 @@
 /** Parses `--lab`, which can be repeated and takes lists such as `3A,3B`. */
-import type { Pack } from '../../framework/pack/pack.ts';
-import { systemNamed } from '../../tools/grade/grading.ts';
-import { labsAndParts, suiteOf } from '../../tools/grade/suite.ts';
-import { UsageError } from '../../framework/common/usage-error.ts';
-import { numberOfLab } from './lab-names.ts';
+import type { Pack } from '../../../framework/pack/pack.ts';
+import { systemNamed } from '../../../tools/grade/grading.ts';
+import { labsAndParts, suiteOf } from '../../../scenarios/suite.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
+import { numberOfLab } from '../../options/lab-names.ts';
 
 /** Returns the distinct names in the values of `--lab`. */
 export function splitLabs(values: readonly string[]): string[] {

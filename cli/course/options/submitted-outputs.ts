@@ -4,9 +4,9 @@
  */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import { existingOutputs } from '../../framework/common/node-outputs.ts';
-import { UsageError } from '../../framework/common/usage-error.ts';
-import { isFolder, isSourceFile } from '../../framework/loader/user-code/node-source-folder.ts';
+import { existingOutputs } from '../../../framework/common/node-outputs.ts';
+import { UsageError } from '../../../framework/common/usage-error.ts';
+import { isFolder, isSourceFile } from '../../../framework/loader/user-code/node-source-folder.ts';
 
 /** Match an empty file, a table of grades, a JUnit file, a page and Gradescope's results. */
 const EARLIER_OUTPUTS = [

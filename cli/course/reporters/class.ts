@@ -6,7 +6,7 @@ import { roughly } from '../../terminal/estimate.ts';
 import { print } from '../../terminal/output.ts';
 import { ProgressLine } from '../../terminal/progress.ts';
 import { pageWidth } from '../../../framework/report/text/node-width.ts';
-import { together, type Reporter } from '../reporter.ts';
+import { together, type Reporter } from '../../reporters/reporter.ts';
 import { gradeProgress } from './progress.ts';
 
 /** Prints a few lines for each solution of a class, and estimates the remaining time. */

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { unloadable } from '../../../tools/grade/grade-rows.ts';
 import type { GradeJob } from '../../../tools/grade/solution/job.ts';
-import { jsonReporter } from '../json.ts';
-import { together } from '../reporter.ts';
+import { jsonReporter } from '../../reporters/json.ts';
+import { together } from '../../reporters/reporter.ts';
 import { classReporter } from './class.ts';
 import { QuickReporter } from './quick.ts';
 import { terminalReporter } from './table.ts';

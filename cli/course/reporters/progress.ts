@@ -1,5 +1,5 @@
 import type { ProgressLine } from '../../terminal/progress.ts';
-import type { Reporter } from '../reporter.ts';
+import type { Reporter } from '../../reporters/reporter.ts';
 
 /**
  * Shows the current step of each grade on a status line.

@@ -14,7 +14,7 @@ import { ProgressLine } from '../../terminal/progress.ts';
 import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import type { GradedTest } from '../../../tools/grade/grading.ts';
 import type { GradeJob } from '../../../tools/grade/solution/job.ts';
-import type { Reporter } from '../reporter.ts';
+import type { Reporter } from '../../reporters/reporter.ts';
 import type { CodeInfo } from '../../../framework/loader/user-code/code-info.ts';
 
 const STATUS_ORDER: readonly RowStatus[] = [

@@ -2,7 +2,7 @@ import type { SavedGrade } from '../../../tools/grade/class/kept.ts';
 import { forStudent, REPORT_WIDTH } from '../../../tools/grade/class/student-report.ts';
 import type { Grade, GradeRow } from '../../../tools/grade/grade-rows.ts';
 import type { GradeJob } from '../../../tools/grade/solution/job.ts';
-import { together, type Reporter } from '../reporter.ts';
+import { together, type Reporter } from '../../reporters/reporter.ts';
 import { tableReporter } from './table.ts';
 import { timingRows } from './tests.ts';
 

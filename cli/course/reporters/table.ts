@@ -5,7 +5,7 @@ import { visible } from '../../../framework/report/fold.ts';
 import { print } from '../../terminal/output.ts';
 import { ProgressLine } from '../../terminal/progress.ts';
 import { pageWidth } from '../../../framework/report/text/node-width.ts';
-import { together, type Reporter } from '../reporter.ts';
+import { together, type Reporter } from '../../reporters/reporter.ts';
 import { gradeProgress } from './progress.ts';
 
 /** Formats the table of results and the score of one solution, and passes the text to `write`. */

@@ -2,8 +2,8 @@ import type { GradeRow } from '../../../tools/grade/grade-rows.ts';
 import { authorshipText } from '../../../tools/grade/report/authorship.ts';
 import { scoreText } from '../../../tools/grade/report/grade.ts';
 import { gradeCases, solutionCases } from '../../../tools/grade/report/test-cases.ts';
-import { startLaps } from '../laps.ts';
-import type { Reporter } from '../reporter.ts';
+import { startLaps } from './laps.ts';
+import type { Reporter } from '../../reporters/reporter.ts';
 
 /** Converts the rows of grades to tests and their scores to notes, and passes those to `target`. */
 export function asTests(target: Reporter, isScored: boolean): Reporter {

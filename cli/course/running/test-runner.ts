@@ -7,11 +7,11 @@ import {
   type TestHost,
   type TestResults,
   type TestSpec,
-} from '../../tools/grade/run-test.ts';
-import type { RunResult } from '../../framework/definitions/judge/result.ts';
-import type { FixtureOptions } from '../options/fixture-options.ts';
-import { Runs } from '../runs.ts';
-import { sweep, wholeRange } from './sweep-runs.ts';
+} from '../../../tools/grade/run-test.ts';
+import type { RunResult } from '../../../framework/definitions/judge/result.ts';
+import type { FixtureOptions } from '../../options/fixture-options.ts';
+import { Runs } from '../../runs.ts';
+import { sweep, wholeRange } from '../../running/sweep-runs.ts';
 
 /** A test whose runs can also be saved. */
 interface SavedTestSpec extends TestSpec {

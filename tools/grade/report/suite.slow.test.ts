@@ -4,7 +4,7 @@ import { z } from 'zod';
 import type { CourseFigure } from '../../../framework/pack/pack.ts';
 import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import { defineScenario } from '../../../framework/definitions/define/scenario.ts';
-import type { SuiteTest } from '../suite.ts';
+import type { SuiteTest } from '../../../scenarios/suite.ts';
 import { besideStricter, suiteRow, summariseSuite, type SuiteRow } from '../suite-rows.ts';
 import { summarise } from '../../../framework/harness/sweep/tally.ts';
 import { SuiteTable } from './suite.ts';

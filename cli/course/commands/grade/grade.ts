@@ -1,60 +1,60 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import pc from 'picocolors';
-import { isGoCode } from '../../../tools/go/wasm/node-loader.ts';
-import { ownPacks, packs } from '../../../scenarios/loaded-packs.ts';
-import { layersOf, solutionExports } from '../../../tools/grade/grading.ts';
-import { DEFAULT_SEEDS } from '../../../tools/grade/limits.ts';
-import { UserCodeError } from '../../../framework/common/user-code-error.ts';
-import { gradesCsv } from '../../../tools/grade/report/grade-csv.ts';
+import { isGoCode } from '../../../../tools/go/wasm/node-loader.ts';
+import { ownPacks, packs } from '../../../../scenarios/loaded-packs.ts';
+import { layersOf, solutionExports } from '../../../../tools/grade/grading.ts';
+import { DEFAULT_SEEDS } from '../../../../tools/grade/limits.ts';
+import { UserCodeError } from '../../../../framework/common/user-code-error.ts';
+import { gradesCsv } from '../../../../tools/grade/report/grade-csv.ts';
 import {
   exitCodeOfGrades,
   unjudged,
   type Grade,
   type GradeRow,
-} from '../../../tools/grade/grade-rows.ts';
-import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
-import { writeFile } from '../../../framework/common/node-write-file.ts';
-import { limitPrinting } from '../../../framework/loader/workers/node-thread.ts';
-import { UsageError } from '../../../framework/common/usage-error.ts';
+} from '../../../../tools/grade/grade-rows.ts';
+import { ExitCode } from '../../../../framework/definitions/judge/exit-code.ts';
+import { writeFile } from '../../../../framework/common/node-write-file.ts';
+import { limitPrinting } from '../../../../framework/loader/workers/node-thread.ts';
+import { UsageError } from '../../../../framework/common/usage-error.ts';
 import { gradeClass, type ClassJob } from './class/grade-class.ts';
 import { listSubmissions } from './class/list-submissions.ts';
 import { rejectSubmittedOutputs } from '../../options/submitted-outputs.ts';
-import { findSolution, hasArchiveContent } from '../../../tools/grade/class/submissions.ts';
-import { keptFolder } from '../../../tools/grade/class/kept.ts';
-import { grade } from '../../../tools/grade/solution/grade-file.ts';
+import { findSolution, hasArchiveContent } from '../../../../tools/grade/class/submissions.ts';
+import { keptFolder } from '../../../../tools/grade/class/kept.ts';
+import { grade } from '../../../../tools/grade/solution/grade-file.ts';
 import { host } from './host.ts';
-import type { GradeJob } from '../../../tools/grade/solution/job.ts';
+import type { GradeJob } from '../../../../tools/grade/solution/job.ts';
 import { chooseMode, type GradeMode, type ModeOptions } from '../../options/grade-mode.ts';
 import {
   NO_STORED_FAILURE,
   type StoredFailure,
-} from '../../../tools/grade/solution/stored-failures.ts';
-import { onInterrupt, printInterruption } from '../../terminal/interrupt.ts';
-import { jobsFor, type JobsOption } from '../../options/jobs.ts';
-import { print } from '../../terminal/output.ts';
-import { textWidth } from '../../../framework/report/text/node-width.ts';
-import { parseBail, parseDuration, parseTimeout, seedRange } from '../../options/seeds.ts';
-import type { PackOptions } from '../../options/fixture-options.ts';
-import { projectSolution } from '../../../framework/loader/user-code/node-project.ts';
-import { watchRounds } from '../../watch/watch-rounds.ts';
+} from '../../../../tools/grade/solution/stored-failures.ts';
+import { onInterrupt, printInterruption } from '../../../terminal/interrupt.ts';
+import { jobsFor, type JobsOption } from '../../../options/jobs.ts';
+import { print } from '../../../terminal/output.ts';
+import { textWidth } from '../../../../framework/report/text/node-width.ts';
+import { parseBail, parseDuration, parseTimeout, seedRange } from '../../../options/seeds.ts';
+import type { PackOptions } from '../../../options/fixture-options.ts';
+import { projectSolution } from '../../../../framework/loader/user-code/node-project.ts';
+import { watchRounds } from '../../../watch/watch-rounds.ts';
 import { wantsScreen } from './watch/wants-screen.ts';
 import { watchCourse } from './watch/watch.ts';
-import { storedFailures, storeFailures } from '../../../tools/grade/solution/last-failures.ts';
-import { readManifest } from '../../options/manifest.ts';
+import { storedFailures, storeFailures } from '../../../../tools/grade/solution/last-failures.ts';
+import { readManifest } from '../../../options/manifest.ts';
 import { parseLabs } from '../../options/labs.ts';
-import { gradescopeFile, printsText, type ReporterOptions } from '../../options/reporters.ts';
-import { classReporter } from '../../reporters/grade/class.ts';
-import { QuickReporter } from '../../reporters/grade/quick.ts';
-import { terminalReporter } from '../../reporters/grade/table.ts';
-import { asTests } from '../../reporters/grade/tests.ts';
-import { together, type Reporter } from '../../reporters/reporter.ts';
-import { withReporter } from '../../reporters/with-reporter.ts';
-import { rangeText } from '../../../framework/definitions/define/seed-range.ts';
-import { clean } from '../../../framework/report/fold.ts';
+import { gradescopeFile, printsText, type ReporterOptions } from '../../../options/reporters.ts';
+import { classReporter } from '../../reporters/class.ts';
+import { QuickReporter } from '../../reporters/quick.ts';
+import { terminalReporter } from '../../reporters/table.ts';
+import { asTests } from '../../reporters/tests.ts';
+import { together, type Reporter } from '../../../reporters/reporter.ts';
+import { withReporter } from '../../../reporters/with-reporter.ts';
+import { rangeText } from '../../../../framework/definitions/define/seed-range.ts';
+import { clean } from '../../../../framework/report/fold.ts';
 import { typeErrorLines, typeErrors } from './watch/type-errors.ts';
-import { destinationOf, existingEntry } from '../../../framework/common/node-destination.ts';
-import { checkReads } from '../../../framework/common/node-outputs.ts';
+import { destinationOf, existingEntry } from '../../../../framework/common/node-destination.ts';
+import { checkReads } from '../../../../framework/common/node-outputs.ts';
 
 export interface GradeOptions extends JobsOption, ModeOptions, PackOptions, ReporterOptions {
   readonly impl?: readonly string[];

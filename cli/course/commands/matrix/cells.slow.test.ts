@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { packs } from '../../../scenarios/catalogue.ts';
-import { Registry } from '../../../framework/pack/registry.ts';
+import { packs } from '../../../../scenarios/catalogue.ts';
+import { Registry } from '../../../../framework/pack/registry.ts';
 import { cellsOf, type Cell, type MatrixChoice } from './cells.ts';
 
 const registry = new Registry(packs);

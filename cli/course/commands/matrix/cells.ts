@@ -1,7 +1,7 @@
-import type { Pack } from '../../../framework/pack/pack.ts';
-import type { Registry } from '../../../framework/pack/registry.ts';
-import type { KnownBug } from '../../../framework/definitions/define/known-bug.ts';
-import { suiteOf } from '../../../tools/grade/suite.ts';
+import type { Pack } from '../../../../framework/pack/pack.ts';
+import type { Registry } from '../../../../framework/pack/registry.ts';
+import type { KnownBug } from '../../../../framework/definitions/define/known-bug.ts';
+import { suiteOf } from '../../../../scenarios/suite.ts';
 
 /**
  * Selects the known bugs and the scenarios that `faultlab bugs matrix` tests against each other.

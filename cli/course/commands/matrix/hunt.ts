@@ -1,4 +1,4 @@
-import type { SeedSearch } from '../../../tools/grade/matrix/kill-matrix.ts';
+import type { SeedSearch } from '../../../../tools/grade/matrix/kill-matrix.ts';
 
 /** The distance between the first seeds of consecutive seed ranges, so that they do not overlap. */
 const RANGE_SEEDS = 100_000;

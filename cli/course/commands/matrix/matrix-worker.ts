@@ -1,10 +1,10 @@
-import { isAsExpected, type RunResult } from '../../../framework/definitions/judge/result.ts';
-import type { KnownBug } from '../../../framework/definitions/define/known-bug.ts';
-import type { SeedSearch, OfficialPass } from '../../../tools/grade/matrix/kill-matrix.ts';
-import { packageFile } from '../../../framework/common/node-package-file.ts';
-import { WorkersClosed } from '../../../framework/loader/workers/node-workers.ts';
-import { Runs } from '../../runs.ts';
-import type { CodeOptions, PackOptions, FixtureOptions } from '../../options/fixture-options.ts';
+import { isAsExpected, type RunResult } from '../../../../framework/definitions/judge/result.ts';
+import type { KnownBug } from '../../../../framework/definitions/define/known-bug.ts';
+import type { SeedSearch, OfficialPass } from '../../../../tools/grade/matrix/kill-matrix.ts';
+import { packageFile } from '../../../../framework/common/node-package-file.ts';
+import { WorkersClosed } from '../../../../framework/loader/workers/node-workers.ts';
+import { Runs } from '../../../runs.ts';
+import type { CodeOptions, PackOptions, FixtureOptions } from '../../../options/fixture-options.ts';
 import type { KillCell, OfficialCell } from './cells.ts';
 import { hunt, type SearchLimits, type BugTrial } from './hunt.ts';
 

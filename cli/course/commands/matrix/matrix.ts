@@ -1,24 +1,24 @@
-import { ownPacks, packs } from '../../../scenarios/loaded-packs.ts';
-import { Registry } from '../../../framework/pack/registry.ts';
-import { writeFile } from '../../../framework/common/node-write-file.ts';
-import { summariseMatrix, type MatrixRow } from '../../../tools/grade/matrix/kill-matrix.ts';
-import { markdownMatrix } from '../../../tools/grade/matrix/markdown-matrix.ts';
-import { headline, MatrixTable } from '../../../tools/grade/matrix/text-matrix.ts';
-import { UsageError } from '../../../framework/common/usage-error.ts';
-import { onInterrupt } from '../../terminal/interrupt.ts';
-import { jobsFor, type JobsOption } from '../../options/jobs.ts';
+import { ownPacks, packs } from '../../../../scenarios/loaded-packs.ts';
+import { Registry } from '../../../../framework/pack/registry.ts';
+import { writeFile } from '../../../../framework/common/node-write-file.ts';
+import { summariseMatrix, type MatrixRow } from '../../../../tools/grade/matrix/kill-matrix.ts';
+import { markdownMatrix } from '../../../../tools/grade/matrix/markdown-matrix.ts';
+import { headline, MatrixTable } from '../../../../tools/grade/matrix/text-matrix.ts';
+import { UsageError } from '../../../../framework/common/usage-error.ts';
+import { onInterrupt } from '../../../terminal/interrupt.ts';
+import { jobsFor, type JobsOption } from '../../../options/jobs.ts';
 import { cellsOf, type Cell } from './cells.ts';
 import { matrixRows } from './rows.ts';
-import { print, printJson } from '../../terminal/output.ts';
-import { ProgressLine } from '../../terminal/progress.ts';
-import { pageWidth } from '../../../framework/report/text/node-width.ts';
-import type { PackOptions } from '../../options/fixture-options.ts';
-import { scenariosLike } from '../../options/scenario-names.ts';
-import { parseCount } from '../../options/seeds.ts';
+import { print, printJson } from '../../../terminal/output.ts';
+import { ProgressLine } from '../../../terminal/progress.ts';
+import { pageWidth } from '../../../../framework/report/text/node-width.ts';
+import type { PackOptions } from '../../../options/fixture-options.ts';
+import { scenariosLike } from '../../../options/scenario-names.ts';
+import { parseCount } from '../../../options/seeds.ts';
 import {
   RENAMED_CHECKS,
   RENAMED_COMMON_CHECKS,
-} from '../../../framework/definitions/define/stored-check-names.ts';
+} from '../../../../framework/definitions/define/stored-check-names.ts';
 
 export interface MatrixCommandOptions extends PackOptions, JobsOption {
   readonly lab?: string;

@@ -1,5 +1,5 @@
-import { courseCatchOf, type Pack } from '../../../framework/pack/pack.ts';
-import type { KnownBug } from '../../../framework/definitions/define/known-bug.ts';
+import { courseCatchOf, type Pack } from '../../../../framework/pack/pack.ts';
+import type { KnownBug } from '../../../../framework/definitions/define/known-bug.ts';
 import {
   isKilled,
   killOf,
@@ -7,9 +7,9 @@ import {
   type Kill,
   type MatrixRow,
   type OfficialPass,
-} from '../../../tools/grade/matrix/kill-matrix.ts';
-import { inOrder } from '../../../framework/loader/workers/in-order.ts';
-import type { PackOptions } from '../../options/fixture-options.ts';
+} from '../../../../tools/grade/matrix/kill-matrix.ts';
+import { inOrder } from '../../../../framework/loader/workers/in-order.ts';
+import type { PackOptions } from '../../../options/fixture-options.ts';
 import type { Cell } from './cells.ts';
 import type { SearchLimits } from './hunt.ts';
 import { MatrixWorker, BaselineCache } from './matrix-worker.ts';

@@ -3,27 +3,27 @@ import { once } from 'node:events';
 import { closeSync, existsSync, fstatSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { findToolchain } from '../../../tools/go/build/node-toolchain.ts';
-import { buildTests } from '../../../tools/go/course/node-build-tests.ts';
-import { attachDelve, findDelve, runDelveClient } from '../../../tools/go/course/node-debug.ts';
+import { findToolchain } from '../../../../tools/go/build/node-toolchain.ts';
+import { buildTests } from '../../../../tools/go/course/node-build-tests.ts';
+import { attachDelve, findDelve, runDelveClient } from '../../../../tools/go/course/node-debug.ts';
 import {
   stopVariables,
   waitingProcess,
   type DebugStop,
-} from '../../../tools/go/course/node-debug.ts';
-import { OUTPUT_FILE, runTest } from '../../../tools/go/course/node-run-test.ts';
-import type { RunSettings, TestRun } from '../../../tools/go/course/node-run-test.ts';
-import { makeWorkFolder } from '../../../tools/go/course/node-test-runner.ts';
-import type { TestSuite } from '../../../tools/go/course/node-test-suite.ts';
-import { RunTracer } from '../../../tools/go/course/trace/node-trace-run.ts';
-import { describeWrongStep, mostSerious } from '../../../tools/go/course/trace/wrong-step.ts';
-import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
-import { clean, visible } from '../../../framework/report/fold.ts';
-import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';
-import { parseDuration } from '../../options/seeds.ts';
-import { UsageError } from '../../../framework/common/usage-error.ts';
-import { print } from '../../terminal/output.ts';
-import { setIdle } from '../../terminal/progress.ts';
+} from '../../../../tools/go/course/node-debug.ts';
+import { OUTPUT_FILE, runTest } from '../../../../tools/go/course/node-run-test.ts';
+import type { RunSettings, TestRun } from '../../../../tools/go/course/node-run-test.ts';
+import { makeWorkFolder } from '../../../../tools/go/course/node-test-runner.ts';
+import type { TestSuite } from '../../../../tools/go/course/node-test-suite.ts';
+import { RunTracer } from '../../../../tools/go/course/trace/node-trace-run.ts';
+import { describeWrongStep, mostSerious } from '../../../../tools/go/course/trace/wrong-step.ts';
+import { ExitCode } from '../../../../framework/definitions/judge/exit-code.ts';
+import { clean, visible } from '../../../../framework/report/fold.ts';
+import { watchRaft } from '../../../../scenarios/lab3-raft/node-go-watch.ts';
+import { parseDuration } from '../../../options/seeds.ts';
+import { UsageError } from '../../../../framework/common/usage-error.ts';
+import { print } from '../../../terminal/output.ts';
+import { setIdle } from '../../../terminal/progress.ts';
 
 /** The options that only `--debug` uses. */
 export interface DebugOptions {

@@ -1,16 +1,16 @@
 /** Finds the tests that the arguments of `faultlab test` select. */
-import { TEST_PACKAGES, type TestPackage } from '../../../tools/go/build/course-packages.ts';
-import { missingTestFiles, whyUnsupported } from '../../../tools/go/course/node-test-suite.ts';
-import type { CourseTest, TestSuite } from '../../../tools/go/course/node-test-suite.ts';
-import { labNumberIn, type Edition } from '../../../tools/go/build/edition.ts';
-import { assignLabs } from '../../../tools/go/build/node-copies.ts';
-import { findModules } from '../../../tools/go/build/node-module.ts';
-import { suiteOf } from '../../../tools/grade/go/course-suite.ts';
-import { withoutAlias } from '../../../framework/definitions/define/lab-alias.ts';
-import { UsageError } from '../../../framework/common/usage-error.ts';
-import { LAB_NAMES } from '../../options/lab-names.ts';
+import { TEST_PACKAGES, type TestPackage } from '../../../../tools/go/build/course-packages.ts';
+import { missingTestFiles, whyUnsupported } from '../../../../tools/go/course/node-test-suite.ts';
+import type { CourseTest, TestSuite } from '../../../../tools/go/course/node-test-suite.ts';
+import { labNumberIn, type Edition } from '../../../../tools/go/build/edition.ts';
+import { assignLabs } from '../../../../tools/go/build/node-copies.ts';
+import { findModules } from '../../../../tools/go/build/node-module.ts';
+import { suiteOf } from '../../../../tools/grade/go/course-suite.ts';
+import { withoutAlias } from '../../../../framework/definitions/define/lab-alias.ts';
+import { UsageError } from '../../../../framework/common/usage-error.ts';
+import { LAB_NAMES } from '../../../options/lab-names.ts';
 import { currentLabName, splitLabs } from '../../options/labs.ts';
-import { quoted } from '../../../framework/report/shell-word.ts';
+import { quoted } from '../../../../framework/report/shell-word.ts';
 
 const LABS = [1, 2, 3, 4, 5];
 

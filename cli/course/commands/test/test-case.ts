@@ -1,15 +1,15 @@
-import { shortReason } from '../../../tools/go/course/explain.ts';
-import type { TestResult } from '../../../tools/go/course/node-test-runner.ts';
+import { shortReason } from '../../../../tools/go/course/explain.ts';
+import type { TestResult } from '../../../../tools/go/course/node-test-runner.ts';
 import {
   plainFailure,
   runFailure,
   type TestCase,
-} from '../../../framework/report/export/test-case.ts';
+} from '../../../../framework/report/export/test-case.ts';
 import {
   isUnsuccessful,
   repeatCommand,
   type TestInvocation,
-} from '../../../tools/grade/go/failure-report.ts';
+} from '../../../../tools/grade/go/failure-report.ts';
 
 /**
  * Converts the result of one of the course's tests for the reporters.

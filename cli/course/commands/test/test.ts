@@ -1,41 +1,41 @@
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import pc from 'picocolors';
-import { shortReason } from '../../../tools/go/course/explain.ts';
-import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../../tools/go/course/node-run-test.ts';
-import { runCourseTests } from '../../../tools/go/course/node-test-runner.ts';
+import { shortReason } from '../../../../tools/go/course/explain.ts';
+import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../../../tools/go/course/node-run-test.ts';
+import { runCourseTests } from '../../../../tools/go/course/node-test-runner.ts';
 import type {
   SeedOutcome,
   TestResult,
   TestSession,
-} from '../../../tools/go/course/node-test-runner.ts';
-import { missingTestFiles, type CourseTest } from '../../../tools/go/course/node-test-suite.ts';
-import type { TestStatus } from '../../../tools/go/course/test-output.ts';
-import { aboutOf } from '../../../tools/go/build/node-module.ts';
-import { findToolchain, whyNoRaceDetector } from '../../../tools/go/build/node-toolchain.ts';
-import { UserCodeError } from '../../../framework/common/user-code-error.ts';
-import { availableCores } from '../../../framework/loader/workers/node-cores.ts';
-import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
-import { quoted } from '../../../framework/report/shell-word.ts';
-import { clean, visible } from '../../../framework/report/fold.ts';
-import { seconds } from '../../../framework/report/text/run.ts';
-import { jobsFor, type JobsOption } from '../../options/jobs.ts';
+} from '../../../../tools/go/course/node-test-runner.ts';
+import { missingTestFiles, type CourseTest } from '../../../../tools/go/course/node-test-suite.ts';
+import type { TestStatus } from '../../../../tools/go/course/test-output.ts';
+import { aboutOf } from '../../../../tools/go/build/node-module.ts';
+import { findToolchain, whyNoRaceDetector } from '../../../../tools/go/build/node-toolchain.ts';
+import { UserCodeError } from '../../../../framework/common/user-code-error.ts';
+import { availableCores } from '../../../../framework/loader/workers/node-cores.ts';
+import { ExitCode } from '../../../../framework/definitions/judge/exit-code.ts';
+import { quoted } from '../../../../framework/report/shell-word.ts';
+import { clean, visible } from '../../../../framework/report/fold.ts';
+import { seconds } from '../../../../framework/report/text/run.ts';
+import { jobsFor, type JobsOption } from '../../../options/jobs.ts';
 import {
   parseBail,
   parseTimeout,
   seedRange,
   selectedSeeds,
   type EachSeedOptions,
-} from '../../options/seeds.ts';
-import { onInterrupt, printInterruption } from '../../terminal/interrupt.ts';
-import { print, printJson } from '../../terminal/output.ts';
-import { ProgressLine } from '../../terminal/progress.ts';
-import { UsageError } from '../../../framework/common/usage-error.ts';
-import { limitsOfEnvironment } from '../../../framework/loader/workers/node-limits.ts';
-import { LastFailures } from '../../../tools/grade/solution/last-failures.ts';
-import { NO_STORED_FAILURE } from '../../../tools/grade/solution/stored-failures.ts';
+} from '../../../options/seeds.ts';
+import { onInterrupt, printInterruption } from '../../../terminal/interrupt.ts';
+import { print, printJson } from '../../../terminal/output.ts';
+import { ProgressLine } from '../../../terminal/progress.ts';
+import { UsageError } from '../../../../framework/common/usage-error.ts';
+import { limitsOfEnvironment } from '../../../../framework/loader/workers/node-limits.ts';
+import { LastFailures } from '../../../../tools/grade/solution/last-failures.ts';
+import { NO_STORED_FAILURE } from '../../../../tools/grade/solution/stored-failures.ts';
 import { debugTest, type DebugOptions } from './debug.ts';
-import { DETAIL_INDENT, wrapCommand, wrapDetail } from '../../../tools/grade/go/detail-lines.ts';
+import { DETAIL_INDENT, wrapCommand, wrapDetail } from '../../../../tools/grade/go/detail-lines.ts';
 import {
   failedRun,
   FailureRecorder,
@@ -44,16 +44,16 @@ import {
   unfinishedText,
   testCommandLine,
   type TestInvocation,
-} from '../../../tools/grade/go/failure-report.ts';
+} from '../../../../tools/grade/go/failure-report.ts';
 import { selectTests, type Selection, type TestFilter } from './select-tests.ts';
-import { watchRounds } from '../../watch/watch-rounds.ts';
-import { printsText, type ReporterOptions } from '../../options/reporters.ts';
+import { watchRounds } from '../../../watch/watch-rounds.ts';
+import { printsText, type ReporterOptions } from '../../../options/reporters.ts';
 import { startLaps } from '../../reporters/laps.ts';
-import type { Reporter } from '../../reporters/reporter.ts';
-import { withReporter } from '../../reporters/with-reporter.ts';
+import type { Reporter } from '../../../reporters/reporter.ts';
+import { withReporter } from '../../../reporters/with-reporter.ts';
 import { unwrittenLines } from './unwritten.ts';
 import { testCaseOf } from './test-case.ts';
-import { Bail } from '../../../framework/harness/sweep/bail.ts';
+import { Bail } from '../../../../framework/harness/sweep/bail.ts';
 
 export interface TestOptions
   extends TestFilter, EachSeedOptions, JobsOption, DebugOptions, ReporterOptions {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { findModule } from '../../../tools/go/build/node-module.ts';
-import type { CourseTest } from '../../../tools/go/course/node-test-suite.ts';
-import { fixedLeader, withFiles } from '../../../tools/go/testing/node-solutions.ts';
+import { findModule } from '../../../../tools/go/build/node-module.ts';
+import type { CourseTest } from '../../../../tools/go/course/node-test-suite.ts';
+import { fixedLeader, withFiles } from '../../../../tools/go/testing/node-solutions.ts';
 import { unwrittenLines } from './unwritten.ts';
 
 const END_OF_3B = `package raft

@@ -1,9 +1,9 @@
 import { relative } from 'node:path';
-import type { LabModule } from '../../../tools/go/build/node-module.ts';
-import { findGoStubs } from '../../../tools/go/build/node-unwritten.ts';
-import type { CourseTest } from '../../../tools/go/course/node-test-suite.ts';
-import { notWritten } from '../../../framework/harness/sweep/other-tests.ts';
-import { editionPartName } from '../../../tools/grade/go/go-scenarios.ts';
+import type { LabModule } from '../../../../tools/go/build/node-module.ts';
+import { findGoStubs } from '../../../../tools/go/build/node-unwritten.ts';
+import type { CourseTest } from '../../../../tools/go/course/node-test-suite.ts';
+import { notWritten } from '../../../../framework/harness/sweep/other-tests.ts';
+import { editionPartName } from '../../../../tools/grade/go/go-scenarios.ts';
 
 /**
  * Names each unwritten part on which one of some tests depends. The tests still run, because the

@@ -1,12 +1,12 @@
-import { KeptGrades } from '../../../../tools/grade/class/kept.ts';
-import { unjudged, type Grade } from '../../../../tools/grade/grade-rows.ts';
-import { ExitCode } from '../../../../framework/definitions/judge/exit-code.ts';
-import { studentReporter } from '../../../reporters/grade/student.ts';
-import { together, type Reporter } from '../../../reporters/reporter.ts';
+import { KeptGrades } from '../../../../../tools/grade/class/kept.ts';
+import { unjudged, type Grade } from '../../../../../tools/grade/grade-rows.ts';
+import { ExitCode } from '../../../../../framework/definitions/judge/exit-code.ts';
+import { studentReporter } from '../../../reporters/student.ts';
+import { together, type Reporter } from '../../../../reporters/reporter.ts';
 import {
   gradeSubmission,
   type Submission,
-} from '../../../../tools/grade/class/grade-submission.ts';
+} from '../../../../../tools/grade/class/grade-submission.ts';
 import { host } from '../host.ts';
 import { gradeIsolated } from './isolated.ts';
 

@@ -1,12 +1,12 @@
 /** The entry point of the process that grades one submission. See isolated.ts. */
-import { unjudged } from '../../../../tools/grade/grade-rows.ts';
-import { toJson } from '../../../../framework/report/json.ts';
-import { describeThrown } from '../../../../sim/index.ts';
-import { loadPacks } from '../../../load-packs.ts';
+import { unjudged } from '../../../../../tools/grade/grade-rows.ts';
+import { toJson } from '../../../../../framework/report/json.ts';
+import { describeThrown } from '../../../../../sim/index.ts';
+import { loadPacks } from '../../../../load-packs.ts';
 import {
   gradeSubmission,
   type Submission,
-} from '../../../../tools/grade/class/grade-submission.ts';
+} from '../../../../../tools/grade/class/grade-submission.ts';
 import { host } from '../host.ts';
 import type { Notice } from './isolated.ts';
 

@@ -10,10 +10,10 @@ import {
   unloadable,
   type Grade,
   type GradeRow,
-} from '../../../../tools/grade/grade-rows.ts';
-import type { GradeJob } from '../../../../tools/grade/solution/job.ts';
-import type { Reporter } from '../../../reporters/reporter.ts';
-import type { Submission } from '../../../../tools/grade/class/grade-submission.ts';
+} from '../../../../../tools/grade/grade-rows.ts';
+import type { GradeJob } from '../../../../../tools/grade/solution/job.ts';
+import type { Reporter } from '../../../../reporters/reporter.ts';
+import type { Submission } from '../../../../../tools/grade/class/grade-submission.ts';
 
 /** A message from the grading process. */
 export type Notice =

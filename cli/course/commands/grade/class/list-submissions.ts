@@ -1,8 +1,8 @@
 import { basename, resolve } from 'node:path';
-import { isGoModule } from '../../../../tools/go/wasm/node-loader.ts';
-import { filesLike } from '../../../options/input-files.ts';
-import { isBeside } from '../../../../tools/grade/class/unpack.ts';
-import { isOutput } from '../../../../framework/common/node-outputs.ts';
+import { isGoModule } from '../../../../../tools/go/wasm/node-loader.ts';
+import { filesLike } from '../../../../options/input-files.ts';
+import { isBeside } from '../../../../../tools/grade/class/unpack.ts';
+import { isOutput } from '../../../../../framework/common/node-outputs.ts';
 
 /**
  * Expands glob patterns to a list of distinct files, folders and archives. Leaves out metadata

@@ -1,19 +1,19 @@
 /** Describes the test at which a student's progress ends, and what to do next. */
 import pc from 'picocolors';
-import type { Hint } from '../../../../framework/pack/pack.ts';
-import type { BlockedStep } from '../../../../tools/grade/course-progress.ts';
-import { hintToShow, type GradedTest } from '../../../../tools/grade/grading.ts';
-import type { RunResult } from '../../../../framework/definitions/judge/result.ts';
-import { toDoText } from '../../../../tools/grade/report/to-do.ts';
-import { optionWords } from '../../../../framework/report/repro.ts';
-import { quoted } from '../../../../framework/report/shell-word.ts';
-import { clean, visible } from '../../../../framework/report/fold.ts';
-import type { SmallerRun } from '../../../../framework/report/store/node-smaller-run.ts';
-import { reasonLines, ruleLines, wrap } from '../../../../framework/report/text/run.ts';
-import { packs } from '../../../../scenarios/loaded-packs.ts';
-import { handoutFor, labPart } from '../../../../tools/grade/solution/handout.ts';
-import { runOptionsOf, type GradeJob } from '../../../../tools/grade/solution/job.ts';
-import { gradeLine } from '../../../../tools/grade/solution/lower-layers.ts';
+import type { Hint } from '../../../../../framework/pack/pack.ts';
+import type { BlockedStep } from '../../../../../tools/grade/course-progress.ts';
+import { hintToShow, type GradedTest } from '../../../../../tools/grade/grading.ts';
+import type { RunResult } from '../../../../../framework/definitions/judge/result.ts';
+import { toDoText } from '../../../../../tools/grade/report/to-do.ts';
+import { optionWords } from '../../../../../framework/report/repro.ts';
+import { quoted } from '../../../../../framework/report/shell-word.ts';
+import { clean, visible } from '../../../../../framework/report/fold.ts';
+import type { SmallerRun } from '../../../../../framework/report/store/node-smaller-run.ts';
+import { reasonLines, ruleLines, wrap } from '../../../../../framework/report/text/run.ts';
+import { packs } from '../../../../../scenarios/loaded-packs.ts';
+import { handoutFor, labPart } from '../../../../../tools/grade/solution/handout.ts';
+import { runOptionsOf, type GradeJob } from '../../../../../tools/grade/solution/job.ts';
+import { gradeLine } from '../../../../../tools/grade/solution/lower-layers.ts';
 import type { ScreenContent } from './screen.ts';
 
 type Text = Pick<ScreenContent, 'body' | 'advice'>;

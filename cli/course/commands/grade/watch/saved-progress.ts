@@ -1,9 +1,9 @@
 /** Saves which tests have passed, so that a restarted `grade --watch` does not repeat them. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { PassedVersions } from '../../../../tools/grade/course-progress.ts';
-import { keptFolder } from '../../../../tools/grade/class/kept.ts';
-import { writeFile } from '../../../../framework/common/node-write-file.ts';
+import type { PassedVersions } from '../../../../../tools/grade/course-progress.ts';
+import { keptFolder } from '../../../../../tools/grade/class/kept.ts';
+import { writeFile } from '../../../../../framework/common/node-write-file.ts';
 
 const FILE = 'progress.json';
 

@@ -1,9 +1,9 @@
 /** Draws the one screen of `grade --watch`. */
 import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
-import { visible, widthOf } from '../../../../framework/report/fold.ts';
-import { textWidth } from '../../../../framework/report/text/node-width.ts';
-import type { WatchScreen } from '../../../watch/watch-rounds.ts';
+import { visible, widthOf } from '../../../../../framework/report/fold.ts';
+import { textWidth } from '../../../../../framework/report/text/node-width.ts';
+import type { WatchScreen } from '../../../../watch/watch-rounds.ts';
 import { typeErrorLines } from './type-errors.ts';
 
 /** The sections of the screen, from top to bottom. */

@@ -3,9 +3,9 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import pc from 'picocolors';
-import { isFolder } from '../../../../framework/loader/user-code/node-source-folder.ts';
-import { clean } from '../../../../framework/report/fold.ts';
-import { counted, wrap } from '../../../../framework/report/text/run.ts';
+import { isFolder } from '../../../../../framework/loader/user-code/node-source-folder.ts';
+import { clean } from '../../../../../framework/report/fold.ts';
+import { counted, wrap } from '../../../../../framework/report/text/run.ts';
 
 const MAX_SHOWN = 2;
 const MAX_LINES_PER_ERROR = 2;

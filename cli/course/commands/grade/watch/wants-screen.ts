@@ -1,6 +1,6 @@
-import { isGoCode } from '../../../../tools/go/wasm/node-loader.ts';
-import { exportsBelow } from '../../../../framework/loader/user-code/node-source-folder.ts';
-import { courseLayers } from '../../../../scenarios/lab-components.ts';
+import { isGoCode } from '../../../../../tools/go/wasm/node-loader.ts';
+import { exportsBelow } from '../../../../../framework/loader/user-code/node-source-folder.ts';
+import { courseLayers } from '../../../../../scenarios/lab-components.ts';
 
 /** The options of `grade` that the screen supports. Any other one asks for the full report. */
 const SUPPORTED = new Set(

@@ -1,37 +1,37 @@
 /** `grade --watch` for the labs in TypeScript, which shows one screen after each save. */
 import pc from 'picocolors';
-import type { Authorship } from '../../../../tools/grade/authorship.ts';
+import type { Authorship } from '../../../../../tools/grade/authorship.ts';
 import {
   CourseProgress,
   type BlockedStep,
   type Obstacle,
-} from '../../../../tools/grade/course-progress.ts';
-import { countUnearned } from '../../../../tools/grade/coverage.ts';
-import type { GradedTest } from '../../../../tools/grade/grading.ts';
-import { courseSteps, runSteps } from '../../../../tools/grade/course-steps.ts';
-import { ExitCode } from '../../../../framework/definitions/judge/exit-code.ts';
-import { findStubs } from '../../../../framework/loader/user-code/node-stubs.ts';
-import { limitPrinting } from '../../../../framework/loader/workers/node-thread.ts';
-import { authorshipText, unearnedTexts } from '../../../../tools/grade/report/authorship.ts';
-import { courseTable } from '../../../../tools/grade/report/course-table.ts';
-import { wrap } from '../../../../framework/report/text/run.ts';
-import { packs } from '../../../../scenarios/loaded-packs.ts';
-import { unlessClosed } from '../../../../framework/loader/workers/node-workers.ts';
+} from '../../../../../tools/grade/course-progress.ts';
+import { countUnearned } from '../../../../../tools/grade/coverage.ts';
+import type { GradedTest } from '../../../../../tools/grade/grading.ts';
+import { courseSteps, runSteps } from '../../../../../tools/grade/course-steps.ts';
+import { ExitCode } from '../../../../../framework/definitions/judge/exit-code.ts';
+import { findStubs } from '../../../../../framework/loader/user-code/node-stubs.ts';
+import { limitPrinting } from '../../../../../framework/loader/workers/node-thread.ts';
+import { authorshipText, unearnedTexts } from '../../../../../tools/grade/report/authorship.ts';
+import { courseTable } from '../../../../../tools/grade/report/course-table.ts';
+import { wrap } from '../../../../../framework/report/text/run.ts';
+import { packs } from '../../../../../scenarios/loaded-packs.ts';
+import { unlessClosed } from '../../../../../framework/loader/workers/node-workers.ts';
 import { TestRunner } from '../../../running/test-runner.ts';
-import { explanationOf } from '../../../../framework/report/store/node-explained-failure.ts';
-import { smallerRun } from '../../../../framework/report/store/node-smaller-run.ts';
-import { runFolder } from '../../../../framework/report/store/node-output-folder.ts';
-import { keptFolder } from '../../../../tools/grade/class/kept.ts';
-import { textWidth } from '../../../../framework/report/text/node-width.ts';
-import { watchRounds } from '../../../watch/watch-rounds.ts';
-import { planGrade } from '../../../../tools/grade/solution/grade-plan.ts';
+import { explanationOf } from '../../../../../framework/report/store/node-explained-failure.ts';
+import { smallerRun } from '../../../../../framework/report/store/node-smaller-run.ts';
+import { runFolder } from '../../../../../framework/report/store/node-output-folder.ts';
+import { keptFolder } from '../../../../../tools/grade/class/kept.ts';
+import { textWidth } from '../../../../../framework/report/text/node-width.ts';
+import { watchRounds } from '../../../../watch/watch-rounds.ts';
+import { planGrade } from '../../../../../tools/grade/solution/grade-plan.ts';
 import {
   isAboutSolution,
   runOptionsOf,
   type GradeJob,
-} from '../../../../tools/grade/solution/job.ts';
-import { testsOf } from '../../../../tools/grade/solution/stages.ts';
-import { lowerLayerAdvice } from '../../../../tools/grade/solution/lower-layers.ts';
+} from '../../../../../tools/grade/solution/job.ts';
+import { testsOf } from '../../../../../tools/grade/solution/stages.ts';
+import { lowerLayerAdvice } from '../../../../../tools/grade/solution/lower-layers.ts';
 import { host } from '../host.ts';
 import { finishedText, obstacleText } from './obstacle-text.ts';
 import { readProgress, saveProgress } from './saved-progress.ts';
