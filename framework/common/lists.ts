@@ -18,9 +18,7 @@ function partsOf(name: string): string[] {
   return name.split(/(\d+)/);
 }
 
-/**
- * Returns the first index in a sorted list whose value is at least `value`, or the list's length.
- */
+/** Returns the first index in a sorted list whose value is at least `value`, or its length. */
 export function lowerBound(sorted: ArrayLike<number>, value: number): number {
   return partitionPoint(sorted.length, (i) => sorted[i]! < value);
 }

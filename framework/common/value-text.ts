@@ -6,13 +6,13 @@
 import { decoded, isComposite, Sized } from './decoded.ts';
 import { classOf, types, UNREADABLE } from './introspection.ts';
 
-/** Returns how much a field or an element says about a failure. */
+/** Rates how relevant a field or an element is to a failure. Abbreviation keeps the highest. */
 export type Weigh = (name: string, value: unknown) => number;
 
 /** Stands in a trace for an element of a long list whose value was not recorded. */
 export const OMITTED_ELEMENT = '…';
 
-/** The words that stand for other values than strings. */
+/** A string that equals one of these words needs quotes, or it would look like another type. */
 const KEYWORDS = 'true|false|null|none|nil|undefined|function|NaN|Infinity|Promise|Proxy';
 
 /** Matches a string that can be printed without quotes. */
@@ -21,7 +21,7 @@ const WORD = new RegExp(String.raw`^(?!(${KEYWORDS})$)[a-z/][\w./:@#+-]*$`, 'i')
 /** A value of this length is never abbreviated. */
 const ROOM_MIN = 18;
 
-/** The room of a value in a sentence, and in a recording. */
+/** The default number of characters for a value in a message, and the limit in a recording. */
 const ROOM = 110;
 
 /** A longer string is shown by its size. */
@@ -30,7 +30,7 @@ const STRING_MAX = 2000;
 /** A recording has this many characters of a string. */
 const RECORDED_STRING_MAX = 80;
 
-/** A recording abbreviates only this many levels of a value, and shows deeper ones whole or not. */
+/** In a recording, a value nested this deeply is shown whole if it is short, or else elided. */
 const RECORDED_DEPTH_MAX = 3;
 
 /** Only this many of a list's last elements, or of an object's first fields, can be shown. */
@@ -47,9 +47,7 @@ export function valueText(value: unknown, room: number = ROOM, weigh?: Weigh): s
   return formatter.hasPromise ? `${text} (a Promise needs await to give its value)` : text;
 }
 
-/**
- * Puts single quotes around the strings in a value's text that contain double quotes, such as JSON.
- */
+/** Switches the strings in a value's text to single quotes if they contain double quotes. */
 export function withoutEscapes(text: string): string {
   if (!text.includes('\\"')) return text;
   return text.replaceAll(/"((?:[^"\\]|\\.)*)"/g, (whole, content: string) =>
@@ -72,8 +70,8 @@ export function jsonText(json: string, room: number = ROOM): string {
 
 /**
  * Formats the fields of an object as named values, such as `get key=k0 versions=[1 2]`, in about
- * `room` characters. The field `op` is shown without its name, and an unset field as `none`. Any
- * other value is one value.
+ * `room` characters. The field `op` is shown without its name, and an unset field as `none`. An
+ * array or a primitive is formatted by {@link valueText}.
  */
 export function fieldsText(value: unknown, room: number = Infinity): string {
   if (!isComposite(value) || Array.isArray(value)) return valueText(value, room);
@@ -101,7 +99,7 @@ export function operationName(input: unknown): string | undefined {
   return isComposite(input) && typeof input['op'] === 'string' ? input['op'] : undefined;
 }
 
-/** Stands for a part of a value of which only the text is known. */
+/** Wraps text that is already formatted, so that it is printed as it is, without quotes. */
 export class Verbatim {
   readonly text: string;
 
@@ -115,13 +113,13 @@ export interface ValueCapture {
   readonly text: string;
   /** False if the text leaves out a part. */
   readonly isWhole: boolean;
-  /** An object with methods is a part of the program, such as a peer, and not its data. */
+  /** True if the value has a method, which suggests a component such as a peer, and not data. */
   readonly hasMethod: boolean;
 }
 
 /**
- * Formats a value of running code, without calling a getter, a proxy's trap or `toString`. All
- * strings keep their quotes until {@link capturedText} prints them, because texts are compared.
+ * Formats a value of running code, without calling a getter, a proxy's trap or `toString`. Strings
+ * keep their quotes so that texts can be compared. {@link capturedText} removes needless ones.
  */
 export function captureValue(value: unknown): ValueCapture {
   const formatter = new Formatter(true);
@@ -167,7 +165,6 @@ interface Items {
   item(position: number): unknown;
 }
 
-/** Formats one value. */
 class Formatter {
   isWhole = true;
   hasMethod = false;
@@ -227,7 +224,7 @@ class Formatter {
     return WORD.test(text) ? text : JSON.stringify(text);
   }
 
-  /** A value that grows changes at its end, but JSON is recognized by its start. */
+  /** Keeps the end of a long string, where appends show. JSON keeps its start, or is decoded. */
   private longStringText(text: string, room: number): string {
     const isJson = /^[[{]/.test(text);
     if (this.isRecording) {
@@ -242,7 +239,7 @@ class Formatter {
       : `…${JSON.stringify(text.slice(3 - room))}`;
   }
 
-  /** Shows the last element that has the most weight, and as many before it as fit whole. */
+  /** Shows the last of the most relevant elements, preceded by as many as fit unabbreviated. */
   private listText(list: Items, room: number, depth: number): string {
     const { length } = list;
     const weights = Array.from({ length: this.weigh ? Math.min(length, ITEMS_MAX) : 1 }, (_, i) =>
@@ -256,7 +253,7 @@ class Formatter {
       const item = list.item(first - 1);
       const text = texts.length > 0 ? this.wholeText(item, left) : this.text(item, left, depth);
       if (text === undefined || text.length > left || text === '{…}') break;
-      // The end of a row says nothing in a timeline, because its columns have no names.
+      // Skip an abbreviated inner list, such as `[…3 more 7]`, whose items cannot be identified.
       if (this.weigh !== undefined && Array.isArray(item) && /^\[(…|\d+ items?\])/.test(text))
         break;
       texts.unshift(text);
@@ -298,7 +295,7 @@ class Formatter {
     return `${object.open}${[...shown, ...(isAll ? [] : ['…'])].join(' ')}}`;
   }
 
-  /** Returns the text of an object whose items are not shown. */
+  /** Returns an object's items, or its final text if it has none to show, as for a Promise. */
   private itemsOf(object: object): Items | string {
     if (types.isProxy(object)) return this.partial('Proxy');
     if (ArrayBuffer.isView(object) && !this.isRecording) return `<${object.byteLength} bytes>`;
@@ -371,7 +368,7 @@ class Formatter {
 
 const firstKeys = new WeakMap<object, readonly string[]>();
 
-/** Listing an object's keys takes time in proportion to their number, even if few are shown. */
+/** Returns an object's first keys. They are cached, because listing a large object is slow. */
 function firstKeysOf(object: object): readonly string[] {
   const known = firstKeys.get(object);
   if (known?.every((key) => Object.hasOwn(object, key))) return known;

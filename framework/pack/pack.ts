@@ -39,8 +39,8 @@ export interface LabPart {
   /** The part's section of its handout, as a path and anchor in a project that `init` created. */
   readonly handout: string;
   /**
-   * The run that the playground opens while a solution has not written the next part, which the
-   * pack's usual run needs. Default: the usual run.
+   * The run that the playground opens if a solution lacks the next part. For example, Raft with
+   * only 3A can elect leaders but not serve clients. Default: the pack's usual run.
    */
   readonly playground?: RunSpec;
 }
@@ -71,9 +71,9 @@ export interface Hint {
   /** Restricts the hint to some runs. The first matching hint is shown. Default: all runs. */
   when?(run: HintedRun): boolean;
   /**
-   * True if the checks test the idea that defines the protocol, such as replication or caching. A
-   * system or lab part that fails one of them earns at most half of its points. In a lab, so does
-   * one that fails any of {@link scenarios} with every seed, which leaves the idea unchecked.
+   * True if the checks test the protocol's main idea, such as replication or caching. A system or
+   * lab part that fails one of them earns at most half of its points. The same cap applies to a lab
+   * part that fails one of {@link scenarios} with every seed, since the idea then goes unchecked.
    */
   readonly isEssential?: boolean | undefined;
   /** The violated guarantee, in one sentence. */
@@ -103,8 +103,8 @@ export interface Pack extends TimelineFocus {
   /** One sentence that says what problem the system solves, and how. Default: none. */
   readonly summary?: string;
   /**
-   * The parts of a system's lab that hold the idea in its paper's title. Their tests count as not
-   * passed if a solution does not implement them. Default: none.
+   * The parts of a system's lab that implement its paper's main idea, such as `on-demand` loading.
+   * If a solution leaves one out, its tests count as not passed. Default: none.
    */
   readonly requiredParts?: readonly string[];
   /**
@@ -137,23 +137,21 @@ export interface Pack extends TimelineFocus {
   readonly lessons?: readonly Lesson[];
   /** Situations that the playground sets up against a user's solution. Only labs have them. */
   readonly stories?: readonly Story[];
-  /**
-   * The course's measurements, by official test name. Tests without published numbers are omitted.
-   */
+  /** The course's published measurements, by official test name. Some tests have none. */
   readonly courseFigures?: Readonly<Record<string, CourseFigure>>;
   /**
    * The tests that grade a lab. The course's tests come first, in its order. The extra tests are
    * ordered by known bugs found per unit of time, as measured by the `finds` benchmark.
    */
   readonly gradedTests?: readonly TestRow[];
-  /** The share of a sweep for scenarios that no grade runs. Default: a few seeds for each. */
+  /** How many seeds a sweep gives to each scenario that is not graded. Default: a few for each. */
   readonly ungradedTests?: UngradedTests;
   /**
    * For each replaceable factory function, such as `makeRaft`, the members that its return value
    * must have. Members are paths such as `submit` or `handlers.get`.
    */
   readonly contracts?: Readonly<Record<string, readonly string[]>>;
-  /** Says where the protocol stood when a run missed a deadline, for the failure's explanation. */
+  /** Describes the protocol's state when a run missed a deadline, for the failure's report. */
   readonly diagnoseStall?: (
     trace: Iterable<TraceRecord>,
     subject?: Subject,
@@ -163,7 +161,7 @@ export interface Pack extends TimelineFocus {
     trace: Iterable<TraceRecord>,
     subject: Subject,
   ) => Diagnosis | undefined;
-  /** The source of a built-in lab's lower layer. While it is unchanged, a report leaves it out. */
+  /** The reference source of the layer below a lab, such as Raft. Reports omit it if unedited. */
   readonly lowerLayerSource?: ReferenceLayer | undefined;
   /** Hints that `grade` prints for failed checks. */
   readonly hints?: readonly Hint[];
@@ -187,7 +185,7 @@ export function appliesTo(hint: Hint, run: HintedRun): boolean {
   return hint.scenarios?.includes(run.scenario) !== false && hint.when?.(run) !== false;
 }
 
-/** Returns the scenarios of a pack that have a bare name, such as `kv/chaos` and `lock/chaos`. */
+/** Returns the scenarios that run for a short name, as `kv/chaos` does for `kv`. */
 export function mainScenariosOf({ scenarios, mainScenario }: Pack): Scenario[] {
   return scenarios.filter(({ name }) => name === mainScenario || name.endsWith('/chaos'));
 }

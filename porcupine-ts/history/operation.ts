@@ -4,8 +4,8 @@
  * `call` and `return` are timestamps on a common axis: event sequence numbers, or times in any
  * unit. Intervals are closed, so `[10, 20]` and `[20, 30]` overlap and may take effect in either
  * order. With equal timestamps, a call therefore counts as earlier than a return. Strictly
- * increasing sequence numbers avoid this ambiguity. If a pass needs two operations of one client to
- * swap in this way, the verdict is `unknown`.
+ * increasing sequence numbers avoid this ambiguity. If the history is linearizable only when two
+ * such operations of the same client take effect in reverse order, the verdict is `unknown`.
  *
  * **Pending operations.** An operation without `return` is pending, because its client crashed, the
  * run ended or the result was "maybe". It may have taken effect at any time after `call`, or never,

@@ -8,7 +8,6 @@ import { turningOff } from './check-switches.ts';
 /** The schema of a scenario's parameters. Every field has a default and a description. */
 export type ParamsSchema = z.ZodObject<z.ZodRawShape>;
 
-/** The part of a scenario that is needed to validate its parameters. */
 interface Parameterized {
   readonly name: string;
   readonly params: ParamsSchema;
@@ -54,8 +53,8 @@ export function parseParams(scenario: Parameterized, params: JsonObject): JsonOb
 }
 
 /**
- * Returns the parameters as a plan holds them. Each run parses them, so a value that the schema
- * transforms stays as it was given. The others get their defaults, which may change later.
+ * Returns the parameters to store in a plan, with their defaults, since those may change later. A
+ * value that the schema transforms stays as it was given, because each run parses it again.
  */
 export function storedParams(
   scenario: Parameterized,
@@ -161,7 +160,6 @@ export function parseSettings(settings: readonly string[], schema?: ParamsSchema
   );
 }
 
-/** Parses a value as JSON, or returns it as a string if it is not JSON. */
 function parseValue(text: string): Json {
   try {
     return JSON.parse(text) as Json;

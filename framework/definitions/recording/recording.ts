@@ -8,13 +8,13 @@ import type { StateLog, StateRequest } from './state-log.ts';
 
 /** Selects the parts of a replay to record. */
 export interface RecordRequest {
-  /** The run that this one repeats, whose error has the true message. Default: unknown. */
+  /** The run that this one repeats. Instrumentation garbles error messages, so its own is used. */
   readonly original?: { readonly result: RunResult };
   /** The first event whose code is recorded. Default: the run's first. */
   readonly recordsFrom?: number | undefined;
   /**
-   * True to record only the starts of nodes and operations before that event. Default: also the
-   * first runs of each statement.
+   * True to record only the starts of nodes and operations before `recordsFrom`. By default, the
+   * first few executions of each statement are recorded too.
    */
   readonly isBrief?: boolean | undefined;
   /** The first and the last of some earlier events to record too. Default: none. */
@@ -31,7 +31,7 @@ export interface RecordRequest {
   readonly recordsState?: StateRequest | undefined;
 }
 
-/** An unchanged reference layer, as a recorder treats it. */
+/** The reference code below the code under test, such as Raft below a key/value server. */
 export interface LowerLayer {
   readonly name: string;
   /** The paths from the root of a clone. */
@@ -179,7 +179,7 @@ export interface RecordedEvent {
   readonly dependencies?: readonly Dependencies[] | undefined;
   /** The number of further steps, which were dropped from the middle of `steps`. */
   readonly omitted?: number | undefined;
-  /** The time in µs of steps that have no event in the trace. `event` is then the one before. */
+  /** The time in µs, if the trace has no event for these steps. `event` is then the last before. */
   readonly laterUs?: number | undefined;
 }
 
@@ -189,7 +189,7 @@ export interface Start {
   readonly step: number;
   /** What the step did, for the heading of its excerpt, such as `changed commitIndex`. */
   readonly remark?: string | undefined;
-  /** A later line of the step's function to mark, which has no step of its own. */
+  /** A later line of the function to highlight, such as that of a panic, if it has no step. */
   readonly line?: number;
 }
 
@@ -219,7 +219,7 @@ export interface RecordedCall {
 export interface RecordedCalls {
   /** The last of the selected calls, in the order in which they started. */
   readonly kept: readonly RecordedCall[];
-  /** The number of calls that the request selects, and of those in the whole run. */
+  /** The number of calls that match the request. `total` counts those of the whole run. */
   readonly selected: number;
   readonly total: number;
 }
@@ -231,7 +231,7 @@ export interface Recording {
   readonly events: readonly RecordedEvent[];
   /** If set, the steps of many events up to this one were dropped to limit memory. */
   readonly droppedUntil?: number | undefined;
-  /** True if only the time that a question is about was recorded. */
+  /** True if the recording covers only a time window of the run. */
   readonly isPart?: boolean | undefined;
   /** The nodes' objects. Set only on request, and only for TypeScript and JavaScript. */
   readonly state?: StateLog | undefined;
@@ -251,7 +251,7 @@ export interface Recording {
   readonly failedStep?: number | undefined;
   /** True if that step is a call during which the check failed. */
   readonly isInCall?: boolean | undefined;
-  /** The ID of the step on whose queued message, write or result the check failed. */
+  /** The ID of the step that queued the message, write or result that later failed a check. */
   readonly rejectedStep?: number | undefined;
   /** The IDs of the calls that wrote to a disk. */
   readonly saves?: readonly number[] | undefined;
@@ -307,5 +307,5 @@ export function functionNameAt({ kind, text, within }: CodeSite): string | undef
   return kind === 'function' && !text.startsWith('(') ? within : undefined;
 }
 
-/** An error may pass through this many events, such as those of a cleanup, before it ends a run. */
+/** A thrown error may take this many events to end a run, such as those of `finally` blocks. */
 export const UNWINDING_EVENTS = 20;
