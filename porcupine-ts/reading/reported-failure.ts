@@ -2,6 +2,7 @@
 
 import { builtInOf } from '../model/built-in.ts';
 import type { AnyModel } from '../model/model.ts';
+import { isSameValue } from '../model/same-value.ts';
 import { isRecord } from '../model/shape.ts';
 import { isAcknowledgement } from './acknowledgement.ts';
 
@@ -47,10 +48,12 @@ export function failureIn(output: unknown, used: Fields): unknown {
  */
 export function withoutEcho(output: unknown, input: unknown): unknown {
   const { value: written } = input as Fields;
-  if (output === written) return undefined;
+  if (isSameValue(output, written)) return undefined;
   if (written === undefined || !isRecord(output) || output instanceof Error) return output;
   const echo: Fields = isRecord(written) ? written : { result: written };
-  return Object.fromEntries(Object.entries(output).filter(([name, part]) => part !== echo[name]));
+  return Object.fromEntries(
+    Object.entries(output).filter(([name, part]) => !isSameValue(part, echo[name])),
+  );
 }
 
 /** Returns the number of a status such as 201 or "201 Created". */

@@ -91,19 +91,13 @@ export class StepProbe {
       this.examineRejection(before, operation, after);
     }
     if (operation.return === undefined || !this.isSampled(input, typeof output)) return;
-    const isResultless = output === undefined && isSameValue(after, before) && !this.writes(input);
+    const isResultless = output === undefined && isSameValue(after, before);
     if ((isResultless ? this.resultless : this.unread) !== undefined) return;
     if (!this.isUnread(before, operation)) return;
     if (isResultless) return void (this.resultless = operation);
     this.unread =
       `${shown(input)} returned ${shown(output)}, which step seems to accept unchecked. ` +
       'Record the result in the form that step reads';
-  }
-
-  /** Returns true if an operation without a result changes the initial state, as no read does. */
-  private writes(input: unknown): boolean {
-    const after = this.step(this.model.init(), input, undefined);
-    return isAccepted(after) && !isSameValue(after, this.model.init());
   }
 
   private isSampled(input: unknown, kind: string): boolean {

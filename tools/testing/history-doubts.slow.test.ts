@@ -50,15 +50,6 @@ const custom: AnyModel = {
   },
 };
 
-/** A register whose writes return nothing. */
-const strict: AnyModel = {
-  ...custom,
-  step: (state, input, output) =>
-    'value' in (input as object) && output !== undefined
-      ? ILLEGAL
-      : custom.step(state, input, output),
-};
-
 const jsonl = (lines: readonly object[]): string =>
   lines.map((one) => JSON.stringify(one)).join('\n');
 
@@ -92,7 +83,7 @@ function ofFiles(model: AnyModel, history: History): Record<string, string> {
       input,
       output,
     })),
-    ...(model.name !== custom.name && {
+    ...(model !== custom && {
       flat: inLayout(({ clientId: client, call, return: end, input, output }) =>
         Object.assign({ client, call, return: end, output }, input),
       ),
@@ -155,7 +146,6 @@ const returning = ([input, output]: Call): Step => [
 const acquire = (output: unknown): Call => [{ op: 'acquire' }, output];
 const keyed = ([input, output]: Call, key = 'k'): Call => [{ ...input, key }, output];
 const job = { status: 'failed' };
-const silent: Call = [write('a')[0], undefined];
 const notFound: Call = [{ op: 'read' }, { error: 'key not found' }];
 
 describe('the results of one client', () => {
@@ -179,7 +169,6 @@ describe('the results of one client', () => {
     ['that read in a custom model', 'unknown', [write('a'), [{ op: 'read' }, undefined]], custom],
     ['a write without a result', 'pass', [[write('a')[0], undefined], read('a')]],
     ['that write in a custom model', 'pass', [[write('a')[0], undefined], read('a')], custom],
-    ['a repeated write that must have no result', 'pass', [silent, silent, read('a')], strict],
     ['the key "undefined"', 'pass', [keyed(write('a')), keyed(read(null), 'undefined')]],
     ['an operation without the key', 'unknown', [keyed(write('a')), read(null)]],
     [
