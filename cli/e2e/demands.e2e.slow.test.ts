@@ -223,7 +223,7 @@ const PROGRAMS: readonly ProgramRow[] = [
     topic: 'search',
     title: 'requests that no fault can reach',
     scope: 'set',
-    message: /no fault of the search had an effect\. Add the nodes/,
+    message: /no fault of the search had an effect\. Send requests from clients/,
     wrong: searchWithout(
       [/t\.addClient[^]*?\}\);\n/, ''],
       ['t.clientsDone()', "t.call('server', 'read', 0)"],
