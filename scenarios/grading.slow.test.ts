@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { packs } from './catalogue.ts';
-import { gradedTests, labsOf, layersOf } from '../tools/grade/grading.ts';
+import { gradedTests } from '../tools/grade/grading.ts';
+import { labsOf, layersOf } from './solution-exports.ts';
 import { suiteOf } from './suite.ts';
 
 describe('selecting the tests to grade', () => {

@@ -1,4 +1,4 @@
-import type { CourseFigure, Pack } from '../framework/pack/pack.ts';
+import type { CourseCatch, CourseFigure, Pack } from '../framework/pack/pack.ts';
 import type { Scenario } from '../framework/definitions/define/scenario.ts';
 
 /** One of the course's tests, as listed by `faultlab suite`. */
@@ -33,4 +33,10 @@ export function ofLab(tests: readonly SuiteTest[], name: string): readonly Suite
 /** Returns the names that {@link ofLab} accepts, such as `2`, `3` and `3A`. */
 export function labsAndParts(tests: readonly SuiteTest[]): readonly string[] {
   return [...new Set(tests.flatMap(({ lab, part }) => [String(lab), part]))];
+}
+
+/** Summarizes how often the course's own Go test suite caught a bug. */
+export function courseText({ passes, caught, seconds }: CourseCatch): string {
+  const after = seconds === undefined ? '' : `, after ${seconds} s`;
+  return `the course's Go tests caught it in ${caught} of ${passes} six-minute runs${after}`;
 }

@@ -4,7 +4,7 @@ import { courseCatchOf } from '../../framework/pack/pack.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import type { KnownBug } from '../../framework/definitions/define/known-bug.ts';
 import { ExitCode } from '../../framework/definitions/judge/exit-code.ts';
-import { courseText } from '../../tools/grade/matrix/words.ts';
+import { courseText } from '../../scenarios/suite.ts';
 import { wrap } from '../../framework/report/text/run.ts';
 import { quoted } from '../../framework/report/shell-word.ts';
 import type { PackOptions } from '../options/fixture-options.ts';

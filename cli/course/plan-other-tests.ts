@@ -6,14 +6,9 @@ import type { Stub } from '../../framework/loader/user-code/stubs.ts';
 import { isGoCode } from '../../tools/go/wasm/node-loader.ts';
 import { scenariosForGo } from '../../tools/grade/go/go-scenarios.ts';
 import { markUnstarted } from '../../tools/grade/go/unstarted-packages.ts';
-import {
-  gradedTests,
-  layersOf,
-  packWithScenario,
-  scenarioNamed,
-  solutionExports,
-  type GradedTest,
-} from '../../tools/grade/grading.ts';
+import { gradedTests, type GradedTest } from '../../tools/grade/grading.ts';
+import { layersOf, solutionExports } from '../../scenarios/solution-exports.ts';
+import { packWithScenario, scenarioNamed } from '../../framework/pack/registry.ts';
 import { planTests } from '../../tools/grade/plan.ts';
 import { mainScenariosOf, type Pack } from '../../framework/pack/pack.ts';
 import { userFile } from '../../framework/loader/user-code/node-user-code.ts';
@@ -24,7 +19,7 @@ import { notWritten } from '../../framework/harness/sweep/other-tests.ts';
 import { someTests } from '../../framework/report/text/other-tests.ts';
 import { groupBy } from '../../framework/common/group-by.ts';
 import { byPart, costOf } from '../../tools/grade/test-order.ts';
-import { unwrittenPart } from '../../tools/grade/outcome.ts';
+import { unwrittenPart } from '../../framework/definitions/judge/run-failure.ts';
 import { resizedTests, ungradedTests } from './running/ungraded-tests.ts';
 import { neededStubs, stubsByTest } from '../../tools/grade/solution/unwritten-parts.ts';
 import { OWN_SEEDS, type SweptPart } from '../../framework/definitions/files/other-tests.ts';

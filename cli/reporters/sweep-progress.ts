@@ -9,7 +9,7 @@ import {
 } from '../../framework/harness/sweep/other-tests.ts';
 import { SweepTally } from '../../framework/harness/sweep/tally.ts';
 import type { Reporter } from './reporter.ts';
-import { unwrittenPart } from '../../tools/grade/outcome.ts';
+import { unwrittenPart } from '../../framework/definitions/judge/run-failure.ts';
 import { OWN_SEEDS } from '../../framework/definitions/files/other-tests.ts';
 
 /** Summarizes a running or saved sweep, and forwards its results to a reporter. */

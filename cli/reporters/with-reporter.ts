@@ -13,7 +13,6 @@ import {
 import { defaultReporter } from './default.ts';
 import { dotReporter } from './dot.ts';
 import { githubReporter } from './github.ts';
-import { gradescopeReporter } from '../course/reporters/gradescope.ts';
 import { htmlReporter } from './html.ts';
 import { jsonReporter } from './json.ts';
 import { junitReporter } from './junit.ts';
@@ -29,11 +28,11 @@ const PRINTING: Readonly<Record<Printer, (hasMetrics?: boolean) => Reporter>> = 
   github: githubReporter,
 };
 
-const WRITING: Readonly<Record<FileFormat, (file: string) => Reporter>> = {
+/** Only `grade` accepts `gradescope`, and adds that reporter itself. */
+const WRITING: Partial<Record<FileFormat, (file: string) => Reporter>> = {
   junit: junitReporter,
   html: htmlReporter,
   csv: csvReporter,
-  gradescope: gradescopeReporter,
 };
 
 /** The errors that mean an invalid argument, if nothing has run yet. */
@@ -60,7 +59,7 @@ export async function withReporter(
   command: (reporter: Required<Reporter>) => Promise<number> | number,
 ): Promise<number> {
   const choice = parseReporters(options);
-  const writers = choice.files.map(({ format, file }) => WRITING[format](file));
+  const writers = choice.files.flatMap(({ format, file }) => WRITING[format]?.(file) ?? []);
   const printer = PRINTING[choice.printer](options.metrics);
   const sweeps: EndedSweep[] = [];
   const tests: TestCase[] = [];

@@ -2,7 +2,7 @@
 import type { Pack } from '../../framework/pack/pack.ts';
 import { nearest } from '../../framework/pack/registry.ts';
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
-import { labsOf } from '../../tools/grade/grading.ts';
+import { labsOf } from '../../scenarios/solution-exports.ts';
 import { isPlayable, packForExports } from '../../framework/loader/live/playground-spec.ts';
 import type { FixtureSpec } from '../../framework/harness/job/job.ts';
 import { packs, scenarioPrefixes } from '../../scenarios/loaded-packs.ts';

@@ -140,3 +140,27 @@ export function nearest(name: string, names: readonly string[]): string[] {
   };
   return names.toSorted((a, b) => cost(a) - cost(b)).slice(0, 3);
 }
+
+export function packWithScenario(packs: readonly Pack[], scenario: string): Pack | undefined {
+  return packs.find(({ scenarios }) => scenarios.some(({ name }) => name === scenario));
+}
+
+export function scenarioNamed(packs: readonly Pack[], name: string): Scenario | undefined {
+  return packWithScenario(packs, name)?.scenarios.find((one) => one.name === name);
+}
+
+/** Returns the names of a scenario's layers. Empty if no pack has the scenario. */
+export function scenarioLayers(packs: readonly Pack[], scenario: string): string[] {
+  return Object.keys(scenarioNamed(packs, scenario)?.layers ?? {});
+}
+
+/**
+ * Returns the name of the system whose scenarios have this prefix, such as `two-phase-commit` for
+ * `2pc`. Returns any other name unchanged.
+ */
+export function systemNamed(packs: readonly Pack[], name: string): string {
+  const owner = packs.find(
+    ({ lab, scenarios }) => lab === undefined && scenarios[0]?.name.startsWith(`${name}/`),
+  );
+  return owner?.name ?? name;
+}

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { runInThisContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { labsOf } from '../../tools/grade/grading.ts';
+import { labsOf } from '../solution-exports.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';

@@ -1,6 +1,7 @@
 /** Counts the known bugs that the official tests, Faultlab's scenarios and a sweep catch. */
 import { spawnSync } from 'node:child_process';
-import { gradedTests, layersOf, type GradedTest } from '../grade/grading.ts';
+import { gradedTests, type GradedTest } from '../grade/grading.ts';
+import { layersOf } from '../../scenarios/solution-exports.ts';
 import { costOf } from '../grade/test-order.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';

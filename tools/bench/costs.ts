@@ -1,6 +1,7 @@
 /** Records the cost of each graded test, from which `sweep` and `grade` derive their order. */
 import { writeFileSync } from 'node:fs';
-import { gradedTests, layersOf } from '../grade/grading.ts';
+import { gradedTests } from '../grade/grading.ts';
+import { layersOf } from '../../scenarios/solution-exports.ts';
 import { RECORDED_EVENTS } from '../grade/recorded-events.ts';
 import { mainScenariosOf, type Pack } from '../../framework/pack/pack.ts';
 import { Registry } from '../../framework/pack/registry.ts';

@@ -5,7 +5,8 @@
  * order.
  */
 import { Registry } from '../../framework/pack/registry.ts';
-import { gradedTests, layersOf, type GradedTest } from '../grade/grading.ts';
+import { gradedTests, type GradedTest } from '../grade/grading.ts';
+import { layersOf } from '../../scenarios/solution-exports.ts';
 import { Fixture } from '../../framework/loader/load/node-fixture.ts';
 import { UserCodeError } from '../../framework/common/user-code-error.ts';
 import { packs, userModules } from '../../scenarios/node-catalogue.ts';

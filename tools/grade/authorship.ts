@@ -4,7 +4,8 @@ import {
   type LabComponent,
 } from '../../framework/definitions/define/lab-component.ts';
 import type { Pack } from '../../framework/pack/pack.ts';
-import { packWithScenario, scenarioLayers, type GradedTest } from './grading.ts';
+import type { GradedTest } from './grading.ts';
+import { packWithScenario, scenarioLayers } from '../../framework/pack/registry.ts';
 import type { CodeInfo, LayerSource } from '../../framework/loader/user-code/code-info.ts';
 
 /** The export of `faultlab/scenarios` that contains the reference code of every component. */

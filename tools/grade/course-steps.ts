@@ -13,7 +13,7 @@ import {
   type Task,
 } from './course-progress.ts';
 import { weighted, type GradedTest } from './grading.ts';
-import { unwrittenPart } from './outcome.ts';
+import { unwrittenPart } from '../../framework/definitions/judge/run-failure.ts';
 import type { TestPlan, TestSelection } from './plan.ts';
 import { GradeRunner, type Attempt, type Schedule } from './run-graded.ts';
 import { onlySeed, type TestHost, type TestOptions } from './run-test.ts';

@@ -3,16 +3,12 @@ import { CheckTable } from '../../framework/definitions/define/check-table.ts';
 import type { Pack } from '../../framework/pack/pack.ts';
 import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
 import { ESSENTIAL_COUNTER, ESSENTIAL_ONLY } from '../../framework/harness/run/run-checks.ts';
-import {
-  gradedTests,
-  layersOf,
-  hintForRun,
-  packWithScenario,
-  scenarioNamed,
-  type GradedTest,
-} from './grading.ts';
+import { gradedTests, hintForRun, type GradedTest } from './grading.ts';
+import { layersOf } from '../../scenarios/solution-exports.ts';
+import { packWithScenario, scenarioNamed } from '../../framework/pack/registry.ts';
 import { MAX_FAILURES } from './limits.ts';
-import { unwrittenPart, type RanOutcome } from './outcome.ts';
+import type { RanOutcome } from './outcome.ts';
+import { unwrittenPart } from '../../framework/definitions/judge/run-failure.ts';
 import type { TestHost, TestOptions, TestResults } from './run-test.ts';
 
 /** The result of {@link decideEssentialChecks}. */

@@ -1,11 +1,11 @@
 import { CheckTable } from '../../framework/definitions/define/check-table.ts';
 import { appliesTo, type Hint, type HintedRun, type Pack } from '../../framework/pack/pack.ts';
 import { rowName } from '../../framework/pack/test-table.ts';
-import type { Scenario } from '../../framework/definitions/define/scenario.ts';
+import { packWithScenario, scenarioNamed } from '../../framework/pack/registry.ts';
 import { seedCount, type SeedRange } from '../../framework/definitions/define/seed-range.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { storedCheckName, PREMISE } from '../../framework/definitions/define/stored-check-names.ts';
-import { ofLab, suiteOf } from '../../scenarios/suite.ts';
+import { usesLayer } from '../../scenarios/solution-exports.ts';
 import { worldHints } from './world-hints.ts';
 
 /** A limit on a unit's points in percent, and its reason as a clause that can follow "because". */
@@ -56,24 +56,6 @@ export interface GradedTest {
   readonly loadError?: string | undefined;
 }
 
-/** The introductory lab. The course has no tests for it, and it never changes another's score. */
-export const OPTIONAL_LAB = 0;
-
-/**
- * Returns the labs and systems that a solution implements, given the names of its exports. An
- * export such as `makeRaft` selects only the first lab that uses it, although later labs build on
- * it too. {@link OPTIONAL_LAB} is selected only if the solution implements nothing else.
- */
-export function labsOf(packs: readonly Pack[], exported: readonly string[]): readonly string[] {
-  const labs = exported.flatMap((layer) => {
-    const first = packs.find((pack) => pack.scenarios.some((one) => has(one, [layer])));
-    if (first?.lab !== undefined) return [String(first.lab)];
-    return packs.filter(({ contracts = {} }) => layer in contracts).map(({ name }) => name);
-  });
-  const names = [...new Set(labs)].toSorted();
-  return names.length > 1 ? names.filter((name) => name !== String(OPTIONAL_LAB)) : names;
-}
-
 /**
  * Returns the tests that a solution must pass. For each lab, these are the course's tests that use
  * one of its layers, in order, followed by Faultlab's extra scenarios.
@@ -101,7 +83,7 @@ function labTests(pack: Pack, exported: readonly string[]): GradedTest[] {
   return (pack.gradedTests ?? []).flatMap((row): GradedTest | [] => {
     const [scenario, part, weight, , { set = [], schedule } = {}] = row;
     const defined = scenarioNamed([pack], scenario);
-    if (defined === undefined || !has(defined, exported)) return [];
+    if (defined === undefined || !usesLayer(defined, exported)) return [];
     const { test, isChaos } = defined;
     const place = { scenario, lab: pack.lab, part, component: componentOf(scenario) };
     return test === undefined
@@ -126,7 +108,7 @@ function systemTests(pack: Pack, exported: readonly string[]): GradedTest[] {
   const { name: system, scenarios, requiredParts = [] } = pack;
   const tests = scenarios
     .filter(({ expect, isGraded = true }) => expect === 'pass' && isGraded)
-    .filter((scenario) => has(scenario, exported))
+    .filter((scenario) => usesLayer(scenario, exported))
     .flatMap((scenario) => {
       const { name, contract, part, isChaos, isBaseline, seedFactor = 1 } = scenario;
       const weight =
@@ -167,33 +149,6 @@ function withSearch(test: GradedTest): GradedTest[] {
 }
 
 /**
- * Returns the layers that a solution can export for the given labs, lab parts or systems. An empty
- * list selects all labs.
- */
-export function layersOf(packs: readonly Pack[], labs: readonly string[]): readonly string[] {
-  const tests = suiteOf(packs);
-  const chosen =
-    labs.length === 0
-      ? tests.map(({ scenario }) => scenario)
-      : labs.flatMap((lab) => [
-          ...ofLab(tests, lab).map(({ scenario }) => scenario),
-          ...packs.filter(({ name }) => name === lab).flatMap(({ scenarios }) => scenarios),
-        ]);
-  const hasOptional = labs.length === 0 || labs.some((lab) => parseInt(lab) === OPTIONAL_LAB);
-  const optional = packs.flatMap(({ lab, scenarios }) =>
-    hasOptional && lab === OPTIONAL_LAB ? scenarios : [],
-  );
-  return [...new Set([...chosen, ...optional].flatMap(({ layers }) => Object.keys(layers)))];
-}
-
-/** Returns the exports by which a solution of any system of the packs can be recognized. */
-function systemExports(packs: readonly Pack[]): readonly string[] {
-  return packs.flatMap(({ lab, contracts = {} }) =>
-    lab === undefined ? Object.keys(contracts) : [],
-  );
-}
-
-/**
  * Returns the hint for a check that failed in a test of `lab`, or undefined if there is none.
  * @param run details of the failed run, which can select a more specific hint
  */
@@ -216,27 +171,6 @@ export function hintOn(
     all.find(({ thrownIn = [] }) => thrownIn.some(isIn)) ??
     all.find((hint) => hint.checks.map(storedCheckName).includes(check) && appliesTo(hint, run))
   );
-}
-
-/**
- * Returns the exports that mark a file in a folder as part of a solution.
- * @param labs labs, lab parts or systems. Default: all of them
- */
-export function solutionExports(packs: readonly Pack[], labs: readonly string[] = []): string[] {
-  const all = new Set([...layersOf(packs, []), ...systemExports(packs)]);
-  if (labs.length === 0) return [...all];
-  const layers = layersOf(packs, labs);
-  return layers.some((name) => all.has(name))
-    ? layers.filter((name) => all.has(name))
-    : [...layers];
-}
-
-export function packWithScenario(packs: readonly Pack[], scenario: string): Pack | undefined {
-  return packs.find(({ scenarios }) => scenarios.some(({ name }) => name === scenario));
-}
-
-export function scenarioNamed(packs: readonly Pack[], name: string): Scenario | undefined {
-  return packWithScenario(packs, name)?.scenarios.find((one) => one.name === name);
 }
 
 /** Returns the hint for a failed run, from the lab or system that its scenario belongs to. */
@@ -264,27 +198,6 @@ export function hintToShow(
   if (isLater && hint.isEssential !== true) return undefined;
   if (result.activity['crashes'] !== 0) return hint;
   return { ...hint, questions: hint.questions.filter((one) => !ABOUT_CRASH.test(one)) };
-}
-
-/** Returns the names of a scenario's layers. Empty if no pack has the scenario. */
-export function scenarioLayers(packs: readonly Pack[], scenario: string): string[] {
-  return Object.keys(scenarioNamed(packs, scenario)?.layers ?? {});
-}
-
-/** Returns true if the scenario uses one of the named layers. */
-function has({ layers }: Scenario, names: readonly string[]): boolean {
-  return names.some((name) => name in layers);
-}
-
-/**
- * Returns the name of the system whose scenarios have this prefix, such as `two-phase-commit` for
- * `2pc`. Returns any other name unchanged.
- */
-export function systemNamed(packs: readonly Pack[], name: string): string {
-  const owner = packs.find(
-    ({ lab, scenarios }) => lab === undefined && scenarios[0]?.name.startsWith(`${name}/`),
-  );
-  return owner?.name ?? name;
 }
 
 /** Returns the seeds of a test, which are a multiple of those in `range`. */

@@ -3,7 +3,11 @@ import { isAsExpected, type RunResult } from '../../framework/definitions/judge/
 import type { Verdict } from '../../framework/definitions/define/verdict.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import type { GradedTest } from './grading.ts';
-import { failureOf, type RunFailure } from '../../framework/definitions/judge/run-failure.ts';
+import {
+  failureOf,
+  unwrittenPart,
+  type RunFailure,
+} from '../../framework/definitions/judge/run-failure.ts';
 
 /** A run of a graded solution that did not end as expected. */
 export interface GradeFailure extends RunFailure {
@@ -109,11 +113,6 @@ function warningFor(ran: number, seeds: number, summary: SweepSummary): string |
   if (ran === 0) return 'not run';
   if (ran < seeds) return `only ${ran} of ${seeds} seeds were run`;
   return summary.tooLow.join('; ') || undefined;
-}
-
-/** Returns the lab part whose skeleton ended a run by throwing `NotImplemented`, if any. */
-export function unwrittenPart({ subject }: Pick<RunResult, 'subject'>): string | undefined {
-  return subject?.['unwrittenPart']?.toString();
 }
 
 /** Matches stack frames of Node, of Faultlab and of evaluated strings. */

@@ -8,7 +8,8 @@ import {
 } from '../../framework/definitions/define/lab-component.ts';
 import type { Pack } from '../../framework/pack/pack.ts';
 import { authorshipOf, withAuthorship, type Authorship } from './authorship.ts';
-import { gradedTests, labsOf, layersOf, solutionExports, type GradedTest } from './grading.ts';
+import { gradedTests, type GradedTest } from './grading.ts';
+import { labsOf, layersOf, solutionExports } from '../../scenarios/solution-exports.ts';
 import { MAX_SCORE_WITHOUT_PROTOCOL } from './score.ts';
 import type { CodeInfo } from '../../framework/loader/user-code/code-info.ts';
 

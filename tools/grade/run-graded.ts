@@ -9,17 +9,12 @@ import { isAsExpected, type RunResult } from '../../framework/definitions/judge/
 import { sum } from '../../framework/common/sum.ts';
 import { inOrder } from '../../framework/loader/workers/in-order.ts';
 import { decideEssentialChecks } from './essential-checks.ts';
-import { scenarioLayers, scenarioNamed, type GradedTest } from './grading.ts';
+import type { GradedTest } from './grading.ts';
+import { scenarioLayers, scenarioNamed } from '../../framework/pack/registry.ts';
 import { failuresOfLaterRounds } from './later-rounds.ts';
 import { isHopeless, MAX_FAILURES } from './limits.ts';
-import {
-  tallyOf,
-  unwrittenPart,
-  type Outcome,
-  type RanOutcome,
-  type SeedTally,
-  type Unrun,
-} from './outcome.ts';
+import { tallyOf, type Outcome, type RanOutcome, type SeedTally, type Unrun } from './outcome.ts';
+import { unwrittenPart } from '../../framework/definitions/judge/run-failure.ts';
 import {
   runTest,
   type SeedResults,

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { sum } from '../../framework/common/sum.ts';
 import { labPacks } from '../../scenarios/labs.ts';
-import { gradedTests, layersOf } from './grading.ts';
+import { gradedTests } from './grading.ts';
+import { layersOf } from '../../scenarios/solution-exports.ts';
 import { RECORDED_EVENTS } from './recorded-events.ts';
 import { cheapestFirst, costOf, partByPart, roundsOfTurns, type Turn } from './test-order.ts';
 

@@ -1,5 +1,6 @@
 import type { Pack } from '../../framework/pack/pack.ts';
-import { layersOf, gradedTests, type GradedTest } from '../grade/grading.ts';
+import { gradedTests, type GradedTest } from '../grade/grading.ts';
+import { layersOf } from '../../scenarios/solution-exports.ts';
 import { lab0 } from '../../scenarios/lab0-tasks/pack.ts';
 import { labPacks } from '../../scenarios/labs.ts';
 

@@ -162,7 +162,8 @@ function checkImport(file: string, specifier: string): string[] {
   if (from === 'viewer' && !isForTests(file) && isForNode(target) && !isForNode(file)) {
     return [`${file}: it runs in a browser, so it may not import '${target}'`];
   }
-  return [...checkFolderOrder(file, target), ...checkCommandImport(file, target)];
+  const checks = [checkFolderOrder, checkCommandImport, checkCourseImport];
+  return checks.flatMap((check) => check(file, target));
 }
 
 /** Reports an import against the order of a package's folders, or by a folder that has no place. */
@@ -175,14 +176,34 @@ function checkFolderOrder(file: string, target: string): string[] {
   return isLower ? [] : [`${file}: ${to}/ does not come before ${from}/`];
 }
 
-const commandOf = (file: string): string | undefined => /^cli\/commands\/([^/.]+)/.exec(file)?.[1];
+const commandOf = (file: string): string | undefined =>
+  /^cli\/(?:course\/)?commands\/([^/.]+)/.exec(file)?.[1];
 
 /** Reports an import of a command's file by anything but that command and its definition. */
 function checkCommandImport(file: string, target: string): string[] {
   const command = commandOf(target);
   if (command === undefined || command === commandOf(file)) return [];
   if (isTest(file) || file.startsWith('cli/definitions/')) return [];
-  return [`${file}: '${target}' belongs to ${command}; move shared code out of cli/commands/`];
+  return [`${file}: '${target}' belongs to ${command}; move shared code out of commands/`];
+}
+
+/** The only files outside cli/course/ that may import Go or grading directly. */
+const COURSE_IMPORTERS = [
+  'cli/main.ts',
+  'cli/options/fixture-spec.ts',
+  'cli/reporters/reporter.ts',
+  'cli/running/other-tests.ts',
+  'cli/serve/play-worker.ts',
+  'cli/watch/watch-rounds.ts',
+];
+
+/** Reports an import that bypasses the course's interface: the files directly in cli/course/. */
+function checkCourseImport(file: string, target: string): string[] {
+  if (!/^cli\/(?!course\/)/.test(file) || isForTests(file)) return [];
+  const isBypass = /^tools\/(go|grade)\//.test(target)
+    ? !COURSE_IMPORTERS.includes(file)
+    : /^cli\/course\/(?!commands\/).+\//.test(target);
+  return isBypass ? [`${file}: reach '${target}' through a file directly in cli/course/`] : [];
 }
 
 /** Reports code in report/ that computes the verdict of a sweep, a score or an exit code. */
@@ -408,6 +429,9 @@ describe('import rules', () => {
     ['cli/commands/a/b.ts', `import '../c/d.ts';`, /belongs to c/],
     ['cli/commands/a.ts', `import './b.ts';`, /belongs to b/],
     ['cli/running/a.ts', `import '../commands/b/c.ts';`, /belongs to b/],
+    ['cli/a.ts', `import '../tools/go/b.ts'; import './course/c.ts';`, /reach 'tools\/go/],
+    ['cli/a.ts', `import './course/reporters/b.ts';`, /reach 'cli\/course\/reporters/],
+    ['cli/a.ts', `import './course/commands/b.ts';`, /belongs to b/],
     ['cli/definitions/a.ts', `await import('../commands/b/c.ts');`, undefined],
     [
       'tools/viewer/a.tsx',

@@ -23,7 +23,7 @@ import { subject } from '../../options/subject.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
 import { print, warn } from '../../terminal/output.ts';
 import { textWidth } from '../../../framework/report/text/node-width.ts';
-import { savedTestRun } from '../../../tools/grade/go/saved-trace.ts';
+import { savedTestRun } from '../../course/saved-test.ts';
 import { DEFAULT_PORT, parsePort, parseStopRequest, type DebugOptions } from './options.ts';
 import { GO_ADVICE, openFixture, searchStop, type FoundStop } from './search.ts';
 import { setIdle } from '../../terminal/progress.ts';

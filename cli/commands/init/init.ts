@@ -8,7 +8,7 @@ import { print, printJson, warn } from '../../terminal/output.ts';
 import { writeSkeleton } from './skeletons.ts';
 import { labsIn, OWN_SYSTEM, templateNames } from './template-names.ts';
 import { upgradeCommand } from './upgrade.ts';
-import { systemNamed } from '../../../tools/grade/grading.ts';
+import { systemNamed } from '../../../framework/pack/registry.ts';
 
 export interface InitOptions {
   readonly json?: boolean;

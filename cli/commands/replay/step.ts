@@ -18,7 +18,7 @@ import { onInterrupt } from '../../terminal/interrupt.ts';
 import { print } from '../../terminal/output.ts';
 import { pageWidth, textWidth } from '../../../framework/report/text/node-width.ts';
 import { validateView, viewOf } from '../../terminal/trace-view.ts';
-import { savedTestRun } from '../../../tools/grade/go/saved-trace.ts';
+import { savedTestRun } from '../../course/saved-test.ts';
 import { judgedAlone } from '../../running/judged-alone.ts';
 import { Runs } from '../../runs.ts';
 import { blaming } from '../../options/error-lines.ts';

@@ -36,7 +36,7 @@ import { serveCode } from '../../serve/serve-code.ts';
 import { servePage } from '../../serve/serve-page.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
-import { changeSinceTest, savedTestRun } from '../../../tools/grade/go/saved-trace.ts';
+import { changeSinceTest, savedTestRun } from '../../course/saved-test.ts';
 import type { View } from '../../../framework/pack/view.ts';
 import { driftOf } from '../../running/drift.ts';
 import { judgedAlone } from '../../running/judged-alone.ts';

@@ -1,6 +1,6 @@
 /** Parses `--lab`, which can be repeated and takes lists such as `3A,3B`. */
 import type { Pack } from '../../../framework/pack/pack.ts';
-import { systemNamed } from '../../../tools/grade/grading.ts';
+import { systemNamed } from '../../../framework/pack/registry.ts';
 import { labsAndParts, suiteOf } from '../../../scenarios/suite.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
 import { numberOfLab } from '../../options/lab-names.ts';

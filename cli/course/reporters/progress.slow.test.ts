@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { unloadable } from '../../../tools/grade/grade-rows.ts';
 import type { GradeJob } from '../../../tools/grade/solution/job.ts';
-import { jsonReporter } from '../../reporters/json.ts';
+import { gradeJsonReporter } from './json.ts';
 import { together } from '../../reporters/reporter.ts';
 import { classReporter } from './class.ts';
 import { QuickReporter } from './quick.ts';
@@ -16,7 +16,7 @@ afterEach(() => {
 test.each([
   ['quick', () => new QuickReporter()],
   ['terminal', terminalReporter],
-  ['JSON', jsonReporter],
+  ['JSON', gradeJsonReporter],
   ['class', () => classReporter(['labs'])],
 ])(
   'without a terminal, the %s reporter prints progress during a long step, until the grade ends',

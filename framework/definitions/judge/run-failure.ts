@@ -31,3 +31,8 @@ export function failureOf(result: RunResult): RunFailure {
   } = result;
   return { seed, verdict, class: kind, check, checkTitle, rule, reason, signature, event, repro };
 }
+
+/** Returns the lab part whose skeleton ended a run by throwing `NotImplemented`, if any. */
+export function unwrittenPart({ subject }: Pick<RunResult, 'subject'>): string | undefined {
+  return subject?.['unwrittenPart']?.toString();
+}

@@ -5,7 +5,8 @@
 import type { Json } from '../../../framework/definitions/define/plan.ts';
 import { Registry } from '../../../framework/pack/registry.ts';
 import type { Layers } from '../../../framework/definitions/define/scenario.ts';
-import { gradedTests, layersOf, type GradedTest } from '../../grade/grading.ts';
+import { gradedTests, type GradedTest } from '../../grade/grading.ts';
+import { layersOf } from '../../../scenarios/solution-exports.ts';
 import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import { makePlan, type PlanOverrides } from '../../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';

@@ -12,7 +12,7 @@ import { eventLines } from '../../../framework/report/text/event.ts';
 import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';
 import { Streams, Trace } from '../../../sim/index.ts';
 import { recordAgain } from './record-again.ts';
-import { hasSavedCode, savedTestRun, saveTrace, type SavedTestRun } from './saved-trace.ts';
+import { hasSavedCode, readTrace, saveTrace, type SavedTestRun } from './saved-trace.ts';
 
 const RAFT = 'raft1/raft.go';
 const { signal } = new AbortController();
@@ -37,7 +37,7 @@ async function savedLongTest(): Promise<SavedTestRun> {
   const folder = temporaryFolder();
   const failure = { ...settings, traced, module: suite.module, reason: '', repro: '' };
   saveTrace(folder, { ...failure, outcome: { ...outcome, seed: '1' } });
-  return savedTestRun(folder, {})!;
+  return readTrace(folder);
 }
 
 test.skipIf(!hasGo || process.platform === 'win32')(

@@ -17,13 +17,11 @@ import { parseTrace } from '../../../framework/definitions/files/trace-file.ts';
 import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { withKinds } from './earlier-recording.ts';
-import { LOG_FILE } from './log-file.ts';
 import { RAFT_NAMES } from '../../../raft/checking/rpc-names.ts';
 import { writeFile } from '../../../framework/common/node-write-file.ts';
 import { trySaving } from '../../../framework/report/store/node-file-errors.ts';
 import { prepareFolder, writeTrace } from '../../../framework/report/store/node-output-folder.ts';
 import { Trace } from '../../../sim/index.ts';
-import { UsageError } from '../../../framework/common/usage-error.ts';
 import { hashSources } from '../../go/build/node-build-inputs.ts';
 import { findModule, findRoots, type LabModule } from '../../go/build/node-module.ts';
 
@@ -37,13 +35,10 @@ export interface SavedTestRun {
 }
 
 /** The file that holds everything but the trace. It marks a folder as that of a course test. */
-const TEST_FILE = 'test.json';
+export const TEST_FILE = 'test.json';
 
 /** The file with the recorded code. Runs that were saved before version 0.5.0 have none. */
 const RECORDING_FILE = 'recording.json';
-
-/** The subfolder in which versions up to 0.10.0 saved a second trace with the log. */
-const LOG_FOLDER = 'log';
 
 const count = z.int().min(0);
 const testFile = z.object({
@@ -168,25 +163,18 @@ export function saveTrace(
   return { result: resultOf(content, trace), trace: trace.toColumns(), focus, isSaved };
 }
 
+/** @throws FileError if the folder's test file is damaged */
+export function readTestFile(folder: string): TestFile {
+  const file = path.join(folder, TEST_FILE);
+  return validate(testFile, parseJson(readText(file), file), file);
+}
+
 /**
- * Reads a folder that {@link saveTrace} has written. Returns undefined for any other argument.
+ * Reads a folder that {@link saveTrace} has written.
  * @throws FileError if the files are damaged
- * @throws UsageError if an option asks for another run, or the failure has no trace
  */
-export function savedTestRun(folder: string, options: object): SavedTestRun | undefined {
-  const logFolder = path.join(folder, LOG_FOLDER);
-  if ('log' in options && existsSync(path.join(logFolder, TEST_FILE)))
-    return savedTestRun(logFolder, options);
-  const [file, traceFile] = [path.join(folder, TEST_FILE), path.join(folder, 'trace.ndjson')];
-  if (!existsSync(file)) {
-    if (!existsSync(path.join(folder, 'output.txt'))) return undefined;
-    throw new UsageError(
-      `${folder} has no trace. The test's output is in its file output.txt. If the test ` +
-        'failed like an earlier one, run its "Repeat" command to trace it.',
-    );
-  }
-  rejectChanges(options);
-  const saved = validate(testFile, parseJson(readText(file), file), file);
+export function readTrace(folder: string): SavedTestRun {
+  const [saved, traceFile] = [readTestFile(folder), path.join(folder, 'trace.ndjson')];
   const trace = new Trace();
   const { records } = parseTrace(readText(traceFile), traceFile);
   for (const record of pairRepliesByNumber(records)) trace.record(record);
@@ -230,36 +218,6 @@ export function hasSavedCode(
 export function hasChanged({ root, hash }: NonNullable<TestFile['code']>): boolean {
   // A run may have been copied to a machine that does not have the solution.
   return existsSync(root) && findRoots(root).length === 1 && hashSources(findModule(root)) !== hash;
-}
-
-/** Says that the solution has changed since the test in a folder was saved, if it has. */
-export function changeSinceTest(folder: string): string | undefined {
-  const file = path.join(folder, TEST_FILE);
-  if (!existsSync(file)) return undefined;
-  const { code, repro } = validate(testFile, parseJson(readText(file), file), file);
-  if (code === undefined || !hasChanged(code)) return undefined;
-  return (
-    'Your code has changed since this test ran, so this shows a run of the earlier code. ' +
-    `To repeat the test:\n${repro}`
-  );
-}
-
-/**
- * Returns the file with the whole log of a saved test, or undefined if there is none.
- * @throws UsageError if an option asks for another run
- */
-export function savedLogFile(folder: string, options: object): string | undefined {
-  const file = path.join(folder, LOG_FILE);
-  if (!existsSync(file) || !existsSync(path.join(folder, 'output.txt'))) return undefined;
-  rejectChanges(options);
-  return file;
-}
-
-function rejectChanges(options: object): void {
-  const given = (['seed', 'impl', 'set', 'faults'] as const).find((name) => name in options);
-  if (given !== undefined) {
-    throw new UsageError(`--${given} cannot change a saved run of the course's tests`);
-  }
 }
 
 /** Returns JSON with one line per event, because `readText` limits the length of a line. */

@@ -5,7 +5,8 @@ import {
 } from '../../../framework/definitions/define/check-titles.ts';
 import { seconds, wrap } from '../../../framework/report/text/run.ts';
 import type { Kill, MatrixRow, MatrixSummary, OfficialKill, Share } from './kill-matrix.ts';
-import { courseText, seedCountText, officialText, viewText } from './words.ts';
+import { seedCountText, officialText, viewText } from './words.ts';
+import { courseText } from '../../../scenarios/suite.ts';
 
 /** Below this width in columns, each scenario's name is printed on its own line. */
 const WIDE = 110;

@@ -1,4 +1,3 @@
-import type { CourseCatch } from '../../../framework/pack/pack.ts';
 import type { OfficialKill } from './kill-matrix.ts';
 
 /** Formats a seed count. Null means that more than `maxSeeds` are needed. */
@@ -24,10 +23,4 @@ export function officialText(official: OfficialKill): string {
     `caught in ${found} of ${passes} passes; ${test} failed the check "${check}" ` +
     `after ${seeds} test runs (${wall})`
   );
-}
-
-/** Summarizes how often the course's own Go test suite caught a bug. */
-export function courseText({ passes, caught, seconds }: CourseCatch): string {
-  const after = seconds === undefined ? '' : `, after ${seconds} s`;
-  return `the course's Go tests caught it in ${caught} of ${passes} six-minute runs${after}`;
 }

@@ -17,7 +17,8 @@ import {
 } from '../../../framework/report/text/run.ts';
 import { authorshipText, capTexts, unearnedTexts } from './authorship.ts';
 import { failureLines, testNames } from './failures.ts';
-import { unwrittenPart, type GradeFailure } from '../outcome.ts';
+import type { GradeFailure } from '../outcome.ts';
+import { unwrittenPart } from '../../../framework/definitions/judge/run-failure.ts';
 
 /** The maximum number of failed seeds that are listed for one test. */
 const MAX_SEEDS = 6;

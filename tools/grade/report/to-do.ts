@@ -1,5 +1,6 @@
 import type { CourseStep } from '../course-progress.ts';
-import { placeIn, unwrittenPart } from '../outcome.ts';
+import { placeIn } from '../outcome.ts';
+import { unwrittenPart } from '../../../framework/definitions/judge/run-failure.ts';
 import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 
 /** Says in one sentence what is missing for a test of a part that the student has not finished. */

@@ -17,7 +17,7 @@ import type { Repeatable } from '../../../framework/harness/job/record-run.ts';
 import { keptFolder } from '../class/kept.ts';
 import { handoutFor } from './handout.ts';
 import { runOptionsOf, type GradeHost, type GradeJob, type GradeListener } from './job.ts';
-import { unwrittenPart } from '../outcome.ts';
+import { unwrittenPart } from '../../../framework/definitions/judge/run-failure.ts';
 import type { Authorship } from '../authorship.ts';
 import { lowerLayerAdvice } from './lower-layers.ts';
 import { isUsage } from '../../../framework/common/usage-error.ts';

@@ -18,7 +18,8 @@ import {
   findRenamedPackages,
   type LabModule,
 } from '../../go/build/node-module.ts';
-import { gradedTests, layersOf, solutionExports, type GradedTest } from '../grading.ts';
+import { gradedTests, type GradedTest } from '../grading.ts';
+import { layersOf, solutionExports } from '../../../scenarios/solution-exports.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
 import { suiteOf } from '../go/course-suite.ts';

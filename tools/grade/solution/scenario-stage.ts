@@ -11,14 +11,10 @@ import { essentialFailure } from '../essential-checks.ts';
 import { FailureKinds } from '../failure-kinds.ts';
 import { GoLanguage } from '../go/go-language.ts';
 import { exitCodeOfSeeds, rowOf, type GradeRow } from '../grade-rows.ts';
-import { scenarioNamed, weighted, type GradedTest } from '../grading.ts';
-import {
-  gradeFailureOf,
-  unwrittenPart,
-  type Outcome,
-  type SeedTally,
-  type Unrun,
-} from '../outcome.ts';
+import { weighted, type GradedTest } from '../grading.ts';
+import { scenarioNamed } from '../../../framework/pack/registry.ts';
+import { gradeFailureOf, type Outcome, type SeedTally, type Unrun } from '../outcome.ts';
+import { unwrittenPart } from '../../../framework/definitions/judge/run-failure.ts';
 import {
   GradeRunner,
   isCostly,

@@ -4,7 +4,8 @@ import type { Pack } from '../../../framework/pack/pack.ts';
 import { findStubs } from '../../../framework/loader/user-code/node-stubs.ts';
 import { userFile } from '../../../framework/loader/user-code/node-user-code.ts';
 import type { Stub } from '../../../framework/loader/user-code/stubs.ts';
-import { OPTIONAL_LAB, type GradedTest } from '../grading.ts';
+import type { GradedTest } from '../grading.ts';
+import { OPTIONAL_LAB } from '../../../scenarios/solution-exports.ts';
 import type { CodeInfo } from '../../../framework/loader/user-code/code-info.ts';
 
 /**

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import pc from 'picocolors';
 import { isGoCode } from '../../../../tools/go/wasm/node-loader.ts';
 import { ownPacks, packs } from '../../../../scenarios/loaded-packs.ts';
-import { layersOf, solutionExports } from '../../../../tools/grade/grading.ts';
+import { layersOf, solutionExports } from '../../../../scenarios/solution-exports.ts';
 import { DEFAULT_SEEDS } from '../../../../tools/grade/limits.ts';
 import { UserCodeError } from '../../../../framework/common/user-code-error.ts';
 import { gradesCsv } from '../../../../tools/grade/report/grade-csv.ts';
@@ -43,8 +43,15 @@ import { watchCourse } from './watch/watch.ts';
 import { storedFailures, storeFailures } from '../../../../tools/grade/solution/last-failures.ts';
 import { readManifest } from '../../../options/manifest.ts';
 import { parseLabs } from '../../options/labs.ts';
-import { gradescopeFile, printsText, type ReporterOptions } from '../../../options/reporters.ts';
+import {
+  gradescopeFile,
+  parseReporters,
+  printsText,
+  type ReporterOptions,
+} from '../../../options/reporters.ts';
 import { classReporter } from '../../reporters/class.ts';
+import { gradescopeReporter } from '../../reporters/gradescope.ts';
+import { gradeJsonReporter } from '../../reporters/json.ts';
 import { QuickReporter } from '../../reporters/quick.ts';
 import { terminalReporter } from '../../reporters/table.ts';
 import { asTests } from '../../reporters/tests.ts';
@@ -104,10 +111,14 @@ export async function gradeCommand(
   // Gradescope's reporter writes its file as soon as it is created.
   if (gradescopeFile(options) !== undefined) rejectSubmittedOutputs(listSubmissions(solutions));
   const interrupted = onInterrupt();
-  const round = (signal: AbortSignal, read: typeof storedFailures): Promise<number> =>
-    withReporter(options, signal, (reporter) =>
-      gradeOnce(files, { options, interrupted: signal, reporter }, read),
-    );
+  const round = (signal: AbortSignal, read: typeof storedFailures): Promise<number> => {
+    const results = parseReporters(options).files.filter(({ format }) => format === 'gradescope');
+    const writers = results.map(({ file }) => gradescopeReporter(file));
+    return withReporter(options, signal, (selected) => {
+      const reporter = together(selected, ...writers);
+      return gradeOnce(files, { options, interrupted: signal, reporter }, read);
+    });
+  };
   if (options.watch !== true) return await round(interrupted, storedFailures);
   if (solutions.length !== 1 || !existsSync(solutions[0]!)) {
     throw new UsageError('--watch needs exactly one solution, as a file or folder that exists');
@@ -242,7 +253,8 @@ function checkGradescope(options: GradeOptions, names: readonly string[]): boole
 function reporterFor({ options, reporter }: Round, text: Reporter, isScored: boolean): Reporter {
   // Once a grade is planned, the solution has been loaded, so its files are known.
   const guard: Reporter = { onPlan: () => checkReads() };
-  return together(guard, printsText(options) ? text : {}, reporter, asTests(reporter, isScored), {
+  const json = parseReporters(options).printer === 'json' ? gradeJsonReporter() : {};
+  return together(guard, printsText(options) ? text : json, reporter, asTests(reporter, isScored), {
     onUnfinished: printInterruption,
   });
 }

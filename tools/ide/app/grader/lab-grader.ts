@@ -9,7 +9,9 @@ import {
   type StepResult,
 } from '../../../grade/course-progress.ts';
 import { courseSteps, runSteps } from '../../../grade/course-steps.ts';
-import { OPTIONAL_LAB, scenarioNamed, type GradedTest } from '../../../grade/grading.ts';
+import type { GradedTest } from '../../../grade/grading.ts';
+import { OPTIONAL_LAB } from '../../../../scenarios/solution-exports.ts';
+import { scenarioNamed } from '../../../../framework/pack/registry.ts';
 import { DEFAULT_SEEDS } from '../../../grade/limits.ts';
 import type { Outcome } from '../../../grade/outcome.ts';
 import { planTests, type TestPlan } from '../../../grade/plan.ts';

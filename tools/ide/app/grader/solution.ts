@@ -1,7 +1,8 @@
 /** One version of the student's files, in which the grader opens its tests. */
 import { parseSettings } from '../../../../framework/definitions/define/params.ts';
 import { Registry } from '../../../../framework/pack/registry.ts';
-import { solutionExports, type GradedTest } from '../../../grade/grading.ts';
+import type { GradedTest } from '../../../grade/grading.ts';
+import { solutionExports } from '../../../../scenarios/solution-exports.ts';
 import type { OpenTest, TestHost, TestOptions } from '../../../grade/run-test.ts';
 import type { RunResult } from '../../../../framework/definitions/judge/result.ts';
 import type { Job, JobReport, FixtureSpec } from '../../../../framework/harness/job/job.ts';
