@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { SUPPORTED_GO } from '../../tools/go/build/node-toolchain.ts';
 import { checkGo, untestedWarning } from './check-go.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'faultlab-doctor-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-doctor-');
 afterEach(() => void vi.unstubAllEnvs());
 
 /** Puts a `go` on the PATH that reports a version, and has an empty library. */

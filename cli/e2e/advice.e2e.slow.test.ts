@@ -1,12 +1,11 @@
 /** Follows the advice in the errors of every command, which must then accept it. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'faultlab-advice-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-advice-');
 beforeAll(async () => {
   const line = { client: 1, call: 0, return: 1, op: 'put', key: 'k', value: 'a' };
   writeFileSync(join(cwd, 'h.jsonl'), JSON.stringify(line));

@@ -1,12 +1,11 @@
 /** Tests that `check` accepts common history formats and explains what is wrong with others. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { run, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-histories-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = scratchFolder('faultlab-histories-');
 
 function check(file: string, content: string | Buffer, options = ''): Promise<Outcome> {
   writeFileSync(path.join(folder, file), content);

@@ -1,14 +1,13 @@
 /** Tests that `check` and its help load only what they need, so that they start quickly. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { models, type HistoryFormat } from '../../porcupine-ts/index.ts';
 import { MAIN, run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-start-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = scratchFolder('faultlab-start-');
 
 /** V8's coverage data for the functions of a script. */
 interface Coverage {

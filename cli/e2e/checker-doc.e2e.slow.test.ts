@@ -2,19 +2,18 @@
  * Runs the commands and examples in the checker's docs, and compares their output with the docs.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { transformSync } from 'esbuild';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { models } from '../../porcupine-ts/index.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const page = ['checker.md', 'consistency.md', 'formats.md']
   .map((name) => readFileSync(path.join(root, 'docs', name), 'utf8'))
   .join('\n');
-const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-checker-doc-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = scratchFolder('faultlab-checker-doc-');
 
 /** The code blocks of a language, each with the text before it. */
 function blocks(language: string): { before: string; code: string }[] {

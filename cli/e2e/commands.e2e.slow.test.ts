@@ -4,20 +4,18 @@ import {
   readdirSync,
   readFileSync,
   realpathSync,
-  rmSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { packs } from '../../scenarios/catalogue.ts';
 import { parseTrace } from '../../framework/definitions/files/trace-file.ts';
 import { VERSION } from '../../framework/common/version.ts';
 import { run, start, type Outcome, type StartOptions } from '../testing/built-command.ts';
+import { jsonLines, type Json } from '../testing/json-lines.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-let folder = '';
-beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-e2e-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-e2e-');
 
 /** Runs the built command in a new folder, unless a folder is given. */
 function faultlab(
@@ -26,13 +24,6 @@ function faultlab(
 ): Promise<Outcome> {
   return run(line, { cwd, ...rest });
 }
-
-type Json = Record<string, unknown>;
-const jsonLines = ({ out }: Outcome): Json[] =>
-  out
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line) as Json);
 
 describe('help', () => {
   test('describes ten commands, names the others, and exits with 0', async () => {

@@ -1,19 +1,18 @@
 /** Runs `test` on tests that start server processes, and opens the trace of a failed test. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { findModule } from '../../tools/go/build/node-module.ts';
 import { readTestSuite } from '../../tools/go/course/node-test-suite.ts';
 import { edited, hasGo, processTests } from '../../tools/go/testing/node-solutions.ts';
 import { tracedModule, withFiles } from '../../tools/go/testing/node-solutions.ts';
 import { MAIN, run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-processes-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-processes-');
 
 const faultlab = (...args: string[]): ReturnType<typeof run> => run(args, { cwd });
 

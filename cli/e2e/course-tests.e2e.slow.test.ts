@@ -1,15 +1,7 @@
 /** Runs `test` and `grade` on a Go module that has its own test files. */
-import {
-  appendFileSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { TestResult } from '../../tools/go/course/node-test-runner.ts';
 import {
   courseTests,
@@ -19,9 +11,9 @@ import {
   withFiles,
 } from '../../tools/go/testing/node-solutions.ts';
 import { run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-course-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-course-');
 
 const faultlab = (...args: string[]): ReturnType<typeof run> => run(args, { cwd });
 

@@ -2,18 +2,17 @@
  * Tests `--race`, `--debug` and the watchdog. The two options each compile Go's library again,
  * which takes a minute.
  */
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { statSync } from 'node:fs';
 import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { whyNoRaceDetector } from '../../tools/go/build/node-toolchain.ts';
 import { findDelve } from '../../tools/go/course/node-debug.ts';
 import { hasGo, processTests, tracedModule } from '../../tools/go/testing/node-solutions.ts';
 import { run, start } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-tools-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-tools-');
 
 const hasDetector = hasGo && (await whyNoRaceDetector()) === undefined;
 const hasDelve = hasGo && (await findDelve().then(Boolean, () => false));

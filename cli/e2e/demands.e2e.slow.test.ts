@@ -2,10 +2,7 @@
  * Sends each topic of a demand through every entrance that can have it, once with a program that
  * lacks what it has asked for, and once with the closest correct program.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { TOPICS, type Topic } from '../../framework/definitions/judge/demands.ts';
 import { ThreadTime } from '../../framework/loader/workers/node-thread-time.ts';
 import { registerModel } from '../../porcupine-ts/index.ts';
@@ -22,9 +19,9 @@ import {
   type EntranceName,
   type Program,
 } from '../testing/entrances.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'faultlab-demands-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = scratchFolder('faultlab-demands-');
 beforeAll(() => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   return () => warn.mockRestore();

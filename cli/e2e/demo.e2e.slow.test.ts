@@ -1,12 +1,9 @@
 /** Runs the demo with the built command. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { run, start } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-demo-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-demo-');
 
 test('the demo passes the labs, and shows a stale read without any code', async () => {
   const { code, out } = await run(process.env['FAULTLAB_DEEP'] === '1' ? 'demo --all' : 'demo', {

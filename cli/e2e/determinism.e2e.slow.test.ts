@@ -2,16 +2,15 @@
  * Tests that each source of nondeterminism ("leak") in docs/determinism.md is reported with its
  * location and a remedy.
  */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { testRegressions } from '../../tools/testing/node-regressions.ts';
 import { run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
 const page = readFileSync(new URL('../../docs/determinism.md', import.meta.url), 'utf8');
-const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-determinism-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = scratchFolder('faultlab-determinism-');
 
 /** Returns a lab 2 server that runs extra code before each put. */
 const inServer = (lines: string): string => `

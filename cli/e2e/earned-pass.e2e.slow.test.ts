@@ -1,9 +1,9 @@
 /** Tests that a command with default settings passes only what it has tested. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { EXAMPLES, run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
 const example = (name: string): string => readFileSync(join(EXAMPLES, name), 'utf8');
 const bank = example('deposits.scenario.ts').replace(/ {2}autoFaults.*\n/, '');
@@ -20,8 +20,7 @@ const FILES = {
   'kv.ts': example('kv-async.ts'),
 };
 
-const cwd = mkdtempSync(join(tmpdir(), 'faultlab-earned-'));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+const cwd = scratchFolder('faultlab-earned-');
 for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
 
 /** Returns a command's exit code, and its output on one line. */

@@ -1,11 +1,10 @@
 /** Tests what `test` and `grade` remember between two commands: builds and failures. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { renameSync, symlinkSync } from 'node:fs';
 import { open } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   courseTests,
   fixedLeader,
@@ -13,9 +12,9 @@ import {
   withFiles,
 } from '../../tools/go/testing/node-solutions.ts';
 import { EXAMPLES, run, start } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-loop-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-loop-');
 
 const faultlab = (...args: string[]): ReturnType<typeof run> => run(args, { cwd });
 

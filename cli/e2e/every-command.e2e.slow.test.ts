@@ -1,12 +1,9 @@
 /** Runs every command once. The other files of this folder test them in depth. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { EXAMPLES, run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-commands-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-commands-');
 
 /** Later commands read the files of earlier ones. */
 const COMMANDS: readonly (readonly [line: string, exitCode: number, output: RegExp])[] = [

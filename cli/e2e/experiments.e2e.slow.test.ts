@@ -1,20 +1,18 @@
 import {
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   realpathSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'faultlab-experiments-'));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+const cwd = scratchFolder('faultlab-experiments-');
 const faultlab = (line: string): ReturnType<typeof run> => run(line, { cwd });
 const hasTrace = (): boolean => existsSync(join(cwd, '.faultlab/latest/trace.ndjson'));
 

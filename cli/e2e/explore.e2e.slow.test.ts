@@ -1,12 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { run, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-let cwd = '';
-beforeAll(() => (cwd = mkdtempSync(join(tmpdir(), 'faultlab-explore-'))));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-explore-');
 
 const faultlab = (line: string): Promise<Outcome> => run(line, { cwd });
 

@@ -1,13 +1,11 @@
 /** Tests the `figure` command. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { run, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-let cwd = '';
-beforeAll(() => (cwd = mkdtempSync(join(tmpdir(), 'faultlab-figure-'))));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-figure-');
 
 const faultlab = (line: string): Promise<Outcome> => run(line, { cwd });
 

@@ -1,13 +1,12 @@
 /** Tests how the built `grade` command scores a solution of a system. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { Grade, GradeRow } from '../../tools/grade/grade-rows.ts';
 import { run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'faultlab-grade-system-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-grade-system-');
 
 /** A client of three read-only mirrors, which must report the number of each request. */
 const readerWith = (servers: string, report: string): string => `

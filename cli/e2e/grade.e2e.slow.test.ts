@@ -1,14 +1,12 @@
 /** Tests the built `grade` command on the submissions of a class, most of which are broken. */
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { zipOf } from '../testing/archives.ts';
 import { EXAMPLES, SHORT_HANG, run, start, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-let folder = '';
-beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-grade-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-grade-');
 
 const raft = `{
     start: () => ({ index: -1, term: 0, isLeader: false }),

@@ -1,15 +1,14 @@
 /** Tests `sweep`, `run` and `withCluster` on solutions that still have a stub of a lab's part. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import { run } from '../testing/built-command.ts';
 import { withCluster } from '../../tools/testing/labs.ts';
 import { loadCode } from '../../tools/testing/node-loader.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'faultlab-half-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-half-');
 
 /** For each part, its lab and a method that the lab's skeleton leaves to it. */
 const STUBS = {

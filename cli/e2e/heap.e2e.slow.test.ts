@@ -2,11 +2,11 @@
  * Tests the scenarios that measure the heap. Each run has its own process, because memory that an
  * earlier test releases would hide a leak.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { EXAMPLES, start } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
 /** A server that stores each client's last reply, in order to repeat it for a retransmission. */
 const REMEMBERS_CLERKS = `
@@ -39,9 +39,7 @@ export function makeKvServer(env) {
   } } };
 }`;
 
-let cwd = '';
-beforeAll(() => (cwd = mkdtempSync(join(tmpdir(), 'faultlab-heap-'))));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-heap-');
 
 async function resultOf(code: string, args: string): Promise<unknown> {
   writeFileSync(join(cwd, 'server.ts'), code);

@@ -1,12 +1,11 @@
 /** Tests that the number of workers does not affect the results of a sweep. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-jobs-'));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+const cwd = scratchFolder('faultlab-jobs-');
 
 const untimed = (text: string): string =>
   text.replaceAll(/"wallMs":\d+/g, '"wallMs":0').replaceAll(/(runs?|failed) in [\d.]+ m?s/g, '');

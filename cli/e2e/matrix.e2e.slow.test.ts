@@ -1,14 +1,12 @@
 /** Tests the `bugs matrix` command. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { MatrixRow, MatrixSummary } from '../../tools/grade/matrix/kill-matrix.ts';
 import { run, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-let folder = '';
-beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-matrix-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-matrix-');
 
 const matrix = (line: string): Promise<Outcome> => run(`bugs matrix ${line}`, { cwd: folder });
 

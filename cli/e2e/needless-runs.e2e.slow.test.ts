@@ -1,13 +1,12 @@
 /** Counts simulated events, to test that a failure costs no needless run. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { sum } from '../../framework/common/sum.ts';
 import { run, SHRINKING, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'faultlab-needless-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-needless-');
 
 const CLERK = `import { makeKvClerk as make } from 'faultlab/kvsrv';
 export { makeKvServer, makeLock } from 'faultlab/kvsrv';

@@ -1,13 +1,12 @@
 /** Tests the graded tests that a sweep of a lab runs between its seeds. */
-import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import { run, SHRINKING, start } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'faultlab-hunt-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-hunt-');
 
 const KV = "export { makeKvServer, makeKvClerk } from 'faultlab/kvsrv';\n";
 const FILES = {

@@ -1,11 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'faultlab-counters-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-counters-');
 
 writeFileSync(
   join(cwd, 'counting.ts'),

@@ -1,10 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { fixedLeader, hasGo, withFiles } from '../../tools/go/testing/node-solutions.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import {
@@ -13,9 +12,9 @@ import {
   type PlaygroundConfig,
 } from '../../framework/report/page/playground-config.ts';
 import { run, start } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-play-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = scratchFolder('faultlab-play-');
 
 test('play writes one page that starts with the named system and contains all others', async () => {
   const { code, out } = await run(['play', '2pc'], { cwd: folder });

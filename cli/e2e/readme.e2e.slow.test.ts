@@ -1,14 +1,13 @@
 /** Tests the output and commands in the README. With UPDATE_DOCS=1, it updates the output. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { run, SHRINKING } from '../testing/built-command.ts';
 import { missingExcerpts, updatedSample } from '../testing/samples.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
-const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-readme-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = scratchFolder('faultlab-readme-');
 
 const labs = ['raft', 'mapreduce', 'kvsrv', 'shardkv'].map((name) => `${name}/README.md`);
 const guides = ['experiments', 'measurements', 'debugging', 'node'].map(

@@ -1,10 +1,10 @@
 /** Tests what `replay` reports after the files of a Node.js program have been edited. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { run, type Outcome } from '../testing/built-command.ts';
 import { ExitCode } from '../../framework/definitions/judge/exit-code.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
 const FILES: Readonly<Record<string, string>> = {
   'wait.scenario.js': `
@@ -24,8 +24,7 @@ const FILES: Readonly<Record<string, string>> = {
   'copied.txt': '100',
 };
 
-const cwd = mkdtempSync(join(tmpdir(), 'faultlab-edited-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-edited-');
 
 const faultlab = (line: string): Promise<Outcome> => run(line, { cwd });
 

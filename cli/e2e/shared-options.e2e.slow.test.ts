@@ -1,13 +1,12 @@
 /** Tests that `test`, `grade`, `suite` and `sweep` treat their shared options alike. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { courseTests, hasGo, withFiles } from '../../tools/go/testing/node-solutions.ts';
 import { run, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-options-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-options-');
 
 const read = (name: string): string => readFileSync(path.join(cwd, name), 'utf8');
 

@@ -5,19 +5,16 @@ import {
   readdirSync,
   readFileSync,
   realpathSync,
-  rmSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { Plan } from '../../framework/definitions/define/plan.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { EXAMPLES, run, SHRINKING, start, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-let folder = '';
-beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-shrink-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-shrink-');
 
 const home = (): string => mkdtempSync(join(folder, 'home-'));
 

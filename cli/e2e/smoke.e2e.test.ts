@@ -1,12 +1,9 @@
 /** Finds and replays a failure with the built command. `npm run test:slow` runs every command. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-smoke-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-smoke-');
 
 test('a replay repeats the failure of a run', async () => {
   const first = await run('run lock/chaos --seed 5 --bug LK1 --json', { cwd });

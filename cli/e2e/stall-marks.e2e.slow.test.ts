@@ -1,13 +1,12 @@
 /** Tests which lines and calls the report of a stall names. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { withChanges, type Change } from '../../scenarios/source-changes.ts';
 import { EXAMPLES, run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-marks-'));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+const cwd = scratchFolder('faultlab-marks-');
 
 /** Runs a scenario on an example with some changes, and returns the report of its failure. */
 async function reportOf(words: string, example: string, ...changes: Change[]): Promise<string> {

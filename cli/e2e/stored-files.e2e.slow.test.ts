@@ -1,16 +1,15 @@
 /** Opens files that earlier releases have stored. The name of each file ends with its version. */
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import type { Plan } from '../../framework/definitions/define/plan.ts';
 import { VERSION } from '../../framework/common/version.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import { testRegressions } from '../../tools/testing/index.ts';
 import { run, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'faultlab-stored-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-stored-');
 
 const faultlab = (...words: string[]): Promise<Outcome> => run(words, { cwd });
 const stored = (name: string): string => packageFile(`cli/e2e/stored/${name}`);

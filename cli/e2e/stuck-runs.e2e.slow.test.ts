@@ -1,12 +1,11 @@
 /** Tests that a deadlock and an interrupted sweep both say where to look. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { SHORT_HANG, start } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-stuck-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = scratchFolder('faultlab-stuck-');
 
 /** Writes a scenario whose `setup` starts on line 3 of the file. */
 function writeScenario(file: string, setup: string): string {

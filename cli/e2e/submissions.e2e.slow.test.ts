@@ -1,14 +1,13 @@
 /** Tests submissions that arrive wrapped or that crash, and the results for Gradescope. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { sum } from '../../framework/common/sum.ts';
 import { zipOf } from '../testing/archives.ts';
 import { EXAMPLES, run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'faultlab-submissions-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = scratchFolder('faultlab-submissions-');
 
 const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
 const OPTIONS = '--lab 2 --count 1 --jobs 1';

@@ -1,13 +1,12 @@
 /** Tests the output of `faultlab suite`. */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { run, start, type Outcome, type StartOptions } from '../testing/built-command.ts';
+import { jsonLines, type Json } from '../testing/json-lines.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-let folder = '';
-beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-suite-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-suite-');
 
 /** Runs the built command in a new folder, unless a folder is given. */
 function faultlab(
@@ -16,13 +15,6 @@ function faultlab(
 ): Promise<Outcome> {
   return run(line, { cwd, ...rest });
 }
-
-type Json = Record<string, unknown>;
-const jsonLines = ({ out }: Outcome): Json[] =>
-  out
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line) as Json);
 
 describe('suite', () => {
   test('shows a part of a lab as a table, and nothing on stderr', async () => {

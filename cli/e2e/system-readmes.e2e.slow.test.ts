@@ -4,15 +4,14 @@
  * the comment has in double quotes. A run with a known bug in the section "Run it" must fail too.
  * The comment of an experiment may instead give columns of its table, as in `outage: 62, 159`.
  */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
 const systems = path.resolve(import.meta.dirname, '../../systems');
-const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-readmes-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-readmes-');
 
 interface Command {
   readonly command: string;

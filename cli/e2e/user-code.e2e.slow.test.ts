@@ -1,14 +1,13 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { EXAMPLES, SHORT_HANG, run, start, type Outcome } from '../testing/built-command.ts';
+import { jsonLines } from '../testing/json-lines.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-let folder = '';
-beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-user-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-user-');
 
 const faultlab = (line: string, cwd = folder): Promise<Outcome> => run(line, { cwd });
 
@@ -23,13 +22,6 @@ export const makeKvServer = (env) => ({ handlers: {
   get: () => ({ value: '', version: 0, err: 'ErrNoKey' }),
   put: () => { ${put} },
 } });`;
-
-type Json = Record<string, unknown>;
-const jsonLines = (out: string): Json[] =>
-  out
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line) as Json);
 
 describe('user code', () => {
   test('a scenario by its path', async () => {
@@ -136,7 +128,7 @@ describe('user code', () => {
     // `process` is simulated and its `exit` is guarded, so reach the host's internal function.
     const impl = fileOf('exits.js', serverThat('Function("return process")().reallyExit(0);'));
     const { code, out } = await faultlab(`sweep kv/chaos --impl ${impl} --count 3 --json`);
-    const runs = jsonLines(out).filter((line) => 'seed' in line);
+    const runs = jsonLines({ out }).filter((line) => 'seed' in line);
 
     expect(runs.map(({ seed }) => seed)).toEqual(['1', '2', '3']);
     for (const run of runs) {
@@ -151,7 +143,7 @@ describe('user code', () => {
     const now = 'if (env.now() < 0.15) Function("return process")().reallyExit(0);';
     const impl = fileOf('exits-early.js', serverThat(`${now} return { err: 'OK' };`));
     const { out } = await faultlab(`sweep kv/chaos --impl ${impl} --count 9 --jobs 1 --json`);
-    const runs = jsonLines(out).filter((line) => 'seed' in line);
+    const runs = jsonLines({ out }).filter((line) => 'seed' in line);
     const crashed = runs.filter(({ check }) => check === 'worker exited');
 
     expect(runs.map(({ seed }) => seed)).toEqual(Array.from({ length: 9 }, (_, i) => `${i + 1}`));
@@ -165,7 +157,7 @@ describe('user code', () => {
   test('that throws an unprintable value is a crash, and the next seed runs', async () => {
     const impl = fileOf('odd.js', serverThat('throw Object.create(null);'));
     const { code, out } = await faultlab(`sweep kv/chaos --impl ${impl} --count 3 --json`);
-    const runs = jsonLines(out).filter((line) => 'seed' in line);
+    const runs = jsonLines({ out }).filter((line) => 'seed' in line);
 
     expect(runs.map(({ verdict }) => verdict)).toEqual(['crash', 'crash', 'crash']);
     expect(runs[0]?.['reason']).toBe(
@@ -221,7 +213,7 @@ describe('code that hangs', () => {
     );
     const line = `sweep kv/reliable-put --impl ${impl} --count 2 --json`;
     const { code, out } = await run(line, { cwd: folder, env: SHORT_HANG });
-    const [first, second, last] = jsonLines(out);
+    const [first, second, last] = jsonLines({ out });
 
     expect(code).toBe(1);
     expect(first).toMatchObject({ seed: '1', verdict: 'crash', check: 'hang' });
@@ -261,7 +253,7 @@ describe('code that hangs', () => {
     const env = { FAULTLAB_MEMORY_MB: '150' };
     const line = `run kv/reliable-put --impl ${impl} --json`;
     const { code, out } = await run(line, { cwd: folder, env });
-    const [result] = jsonLines(out);
+    const [result] = jsonLines({ out });
 
     expect(code).toBe(1);
     expect(result).toMatchObject({ verdict: 'crash', check: 'out of memory' });
@@ -291,7 +283,7 @@ describe('Ctrl-C', () => {
       await untilOutput(child, 2000);
       child.kill(signal);
       const { code, out } = await done;
-      const lines = jsonLines(out);
+      const lines = jsonLines({ out });
       const { summary } = lines.at(-1) as { summary: Record<string, unknown> };
 
       expect(code).toBe(130);

@@ -1,12 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { run } from '../testing/built-command.ts';
+import { scratchFolder } from '../testing/scratch-folder.ts';
 
-let folder = '';
-beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-verify-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-verify-');
 
 // Verify the full-length runs of the scenarios that commands.e2e.slow.test.ts leaves out.
 test.each(['raft/chaos-3', 'kvraft/chaos-3'])(

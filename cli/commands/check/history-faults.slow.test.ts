@@ -1,12 +1,11 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../../porcupine-ts/index.ts';
 import { faultsBeside } from './history-faults.ts';
+import { scratchFolder } from '../../testing/scratch-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'faultlab-faults-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-faults-');
 
 /** Two operations. Each row is: call timestamp, call time in µs, return timestamp, return time. */
 const history = [

@@ -1,8 +1,7 @@
 /** Completes the Raft skeleton part by part, as a student would, and runs each version. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { Registry } from '../../../framework/pack/registry.ts';
 import { gradedTests } from '../../../tools/grade/grading.ts';
@@ -12,9 +11,9 @@ import { findStubs } from '../../../framework/loader/user-code/node-stubs.ts';
 import { Fixture } from '../../../framework/loader/load/node-fixture.ts';
 import { labPacks } from '../../../scenarios/labs.ts';
 import { userModules } from '../../../scenarios/node-user-modules.ts';
+import { scratchFolder } from '../../testing/scratch-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'faultlab-grown-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-grown-');
 
 /**
  * The student's methods, which replace those of the skeleton. A line that ends with the name of a

@@ -1,15 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { readManifest } from '../../options/manifest.ts';
 import { INSTALL_SCRIPT, projectVersionNote } from '../../options/project-version.ts';
 import { setUpProject } from './project-setup.ts';
 import { writeSkeleton } from './skeletons.ts';
+import { scratchFolder } from '../../testing/scratch-folder.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'faultlab-setup-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = scratchFolder('faultlab-setup-');
 
 const read = (...path: string[]): string => readFileSync(join(root, ...path), 'utf8');
 

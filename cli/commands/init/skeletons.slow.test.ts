@@ -1,8 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { packs } from '../../../scenarios/catalogue.ts';
 import { Registry } from '../../../framework/pack/registry.ts';
 import type { RunResult } from '../../../framework/definitions/judge/result.ts';
@@ -14,10 +13,9 @@ import { labsOf } from '../../../scenarios/solution-exports.ts';
 import { systemNames } from '../../../scenarios/node-system-names.ts';
 import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { writeSkeleton } from './skeletons.ts';
+import { scratchFolder } from '../../testing/scratch-folder.ts';
 
-let folder = '';
-beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-init-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-init-');
 
 const registry = new Registry(packs);
 

@@ -7,15 +7,13 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { packTar } from 'modern-tar';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { unloadable } from '../../../../../tools/grade/grade-rows.ts';
 import { tarOf, zipOf, type Packed } from '../../../../testing/archives.ts';
 import { listSubmissions } from './list-submissions.ts';
@@ -23,10 +21,9 @@ import { KeptGrades } from '../../../../../tools/grade/class/kept.ts';
 import { solutionIn } from '../../../../../tools/grade/class/solution.ts';
 import { unpack } from '../../../../../tools/grade/class/unpack.ts';
 import { declareOutputs } from '../../../../../framework/common/node-outputs.ts';
+import { scratchFolder } from '../../../../testing/scratch-folder.ts';
 
-let folder = '';
-beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-class-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-class-');
 
 const RAFT = 'export function makeRaft() {}\n';
 const LAYERS = ['makeRaft', 'makeKvServer', 'makeLock'];
