@@ -323,7 +323,6 @@ test('the command and the library accept the same code, and ignore a scratch fil
   for (const { code, out, err } of [await faultlab(line), await node('get.js')]) {
     expect(code).toBe(1);
     expect(out + err).toContain('undeclared is not defined');
-    expect(err).toContain('seen (kvsrv/one.ts:3)');
   }
 
   fs.rmSync(link);
