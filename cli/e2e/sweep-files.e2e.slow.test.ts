@@ -30,8 +30,15 @@ async function on(machine: string, line: string, env: NodeJS.ProcessEnv = {}): P
 const kept = (name: string): string =>
   readFileSync(path.join(root, name), 'utf8').replaceAll(/"wallMs":\d+/g, '"wallMs":0');
 
-/** Returns the result lines of a sweep file, without the header and the summary. */
-const results = (name: string): string[] => kept(name).split('\n').slice(1, -2);
+/** Returns the result lines of a sweep file, without the `demands` that each shard repeats. */
+function results(name: string): string[] {
+  let previous = '';
+  const once = (text: string): string => (text === previous ? '' : (previous = text));
+  return kept(name)
+    .replaceAll(/,"demands":\[.*?\]/g, once)
+    .split('\n')
+    .slice(1, -2);
+}
 
 const WHOLE = 'sweep lock/chaos --count 40 --bug LK1';
 const FILE = '.faultlab/lock/chaos/sweep.jsonl';
