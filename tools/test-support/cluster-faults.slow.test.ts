@@ -205,7 +205,10 @@ test('faults without an effect, and a list of latencies, get warnings', async ()
     cluster.pause('leader');
   });
   // Without this run, the test would be vacuous.
-  await withCluster('raft', {}, (cluster) => cluster.sleep(1));
+  await withCluster('raft', { latency: 5 }, async (cluster) => {
+    await cluster.leader();
+    cluster.pause('leader');
+  });
   const texts = warn.mock.calls.map(([text]) => text).join('\n');
   warn.mockRestore();
 
