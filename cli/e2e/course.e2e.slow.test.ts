@@ -93,7 +93,7 @@ test.each([
   ['grade --lab 3A', 'raft copy.ts and raft.ts each export makeRaft. Keep the export in only one'],
   ['run raft/quiet --impl .', 'raft copy.ts and raft.ts each export makeRaft'],
   ['run raft/quiet --impl . --reference raft', '--reference replaces all of your code'],
-  ['run raft/quiet --reference raft', 'so it needs --impl'],
+  ['run raft/quiet --impl reference --reference raft', 'so it needs --impl'],
   ['grade --reference paxos', 'Choose from mapreduce, kv'],
 ])('%s is rejected', async (line, message) => {
   save('raft copy.ts', example('raft'));
