@@ -57,7 +57,7 @@ describe('diff', () => {
 
   test.each([
     ['diff kv/chaos --seed 1 --seed 2', '\u001b[1mA\u001b[22m  kv/chaos seed 1\n'],
-    ['sweep mapreduce/power-cuts --faults none --count 14', '\u001b[33m  "'],
+    ['sweep mapreduce/power-cuts --faults none --count 14', '\u001b[33mvacuous'],
   ])('%s: colour codes are not escaped', async (line, coloured) => {
     const env = { COLUMNS: '80', NO_COLOR: '', FORCE_COLOR: '1' };
     const { out } = await start(line, { cwd, env, input: '' }).done;
