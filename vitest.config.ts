@@ -10,22 +10,21 @@ const TEST = '*.{test,spec}.?(c|m)[jt]s?(x)';
 const SOURCES = `{tools/test-support,${folders()
   .filter((name) => name !== 'examples')
   .join(',')}}`;
+/** The folders whose quick tests `npm test` runs. */
+const CORE = '{sim,porcupine-ts,raft,kvsrv,mapreduce,shardkv,scenarios}';
 const GENERATED = [...configDefaults.exclude, '**/.*/**', '**/dist/**', 'dist-*/**'];
 const nestedProjects = globSync('*/**/package.json', {
   cwd: import.meta.dirname,
   ignore: GENERATED,
 }).map((file) => `${escapePath(dirname(file))}/**`);
 
-/** The files that `npm test` leaves out. */
+/** The files that are not quick tests. */
 const notQuick = [
   '**/*.{slow,deep,browser}.test.*',
   'tools/test-support/project/**',
   ...GENERATED,
   ...nestedProjects,
 ];
-
-/** Users copy the examples, so their names have no suffix. */
-const QUICK_EXAMPLE = 'examples/raft-property.test.ts';
 
 /** The tests that run in every CI run, and with more cases or larger sizes as deep tests. */
 const scaled = [
@@ -91,18 +90,18 @@ const config = defineConfig({
         test: {
           ...common,
           name: 'unit',
-          include: [`${SOURCES}/**/${TEST}`, QUICK_EXAMPLE],
-          exclude: [...notQuick, '**/*.e2e.test.*'],
+          include: [`${CORE}/**/${TEST}`],
+          exclude: notQuick,
         },
       },
       {
         extends: true,
         test: {
           ...common,
-          name: 'e2e',
-          include: [`${SOURCES}/**/*.e2e.test.*`],
-          exclude: notQuick,
-          globalSetup: [build],
+          name: 'rest',
+          include: [`${SOURCES}/**/${TEST}`],
+          exclude: [...notQuick, `${CORE}/**`],
+          globalSetup: [build, cleanUpGo],
         },
       },
       {
@@ -110,8 +109,8 @@ const config = defineConfig({
         test: {
           ...common,
           name: 'slow',
+          // Users copy the examples, so their names have no suffix.
           include: ['**/*.slow.test.*', 'examples/{,gallery/}*.test.ts'],
-          exclude: [...GENERATED, QUICK_EXAMPLE],
           globalSetup: [build, cleanUpGo],
         },
       },

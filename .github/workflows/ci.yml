@@ -42,7 +42,7 @@ jobs:
             command: .ci/first-steps
           - suite: main
             node: 20
-            command: npm test
+            command: npm test && npm run test:rest
           - suite: slow
             node: 22
             command: npm run test:slow -- --exclude 'tools/go/**'
@@ -204,7 +204,7 @@ jobs:
           grep -m1 -Eo 'digest [0-9a-f]{16}' screen.txt > digest.txt
       - run: node cli/faultlab.js doctor
       - if: runner.os != 'Linux'
-        run: npm test
+        run: npm test && npm run test:slow -- smoke
       - uses: actions/upload-artifact@v7
         with:
           name: digest-${{ matrix.os }}-${{ matrix.node }}

@@ -1,4 +1,4 @@
-/** Finds and replays a failure with the built command. `npm run test:slow` runs every command. */
+/** Finds and replays a failure with the built command. CI also runs this on Windows and macOS. */
 import { expect, test } from 'vitest';
 import { run } from '../testing/built-command.ts';
 import { scratchFolder } from '../testing/scratch-folder.ts';

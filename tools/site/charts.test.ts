@@ -12,7 +12,7 @@ const FOLDER = packageFile('docs/charts');
 const PAGE = packageFile('docs/figures.md');
 /** The heading in the docs page after which all content is generated. */
 const HEADING = '## All figures\n';
-const ADVICE = 'run "UPDATE_DOCS=1 npx vitest run tools/site/charts.slow.test.ts"';
+const ADVICE = 'run "UPDATE_DOCS=1 npx vitest run tools/site/charts.test.ts"';
 
 const figures = measuredFigures();
 const fileOf = (one: MeasuredFigure): string => `${figureId(one)}.svg`;

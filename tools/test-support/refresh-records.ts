@@ -122,5 +122,5 @@ async function refreshFigures(selected: readonly Pack[]): Promise<string[]> {
   }
   return names.length === 0
     ? []
-    : [...problems, ...(await updateTests(['tools/site/charts.slow']))];
+    : [...problems, ...(await updateTests(['tools/site/charts.test']))];
 }
