@@ -3,8 +3,7 @@ import type { Revealed } from '../../../definitions/define/revealed.ts';
 import type { CheckedHistory } from '../../../definitions/define/check.ts';
 import { workRecordOf } from './measure-run.ts';
 import type { WorkRecord } from '../../../definitions/measure/work-record.ts';
-import { finished } from './judge-run.ts';
-import type { ScenarioTester } from '../scenario-tester.ts';
+import { finished, type ScenarioTester } from '../scenario-tester.ts';
 import type { RecordedWindow } from '../trace-window.ts';
 
 /** The data that the viewer needs in addition to the trace and the history. */
