@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { SUPPORTED_GO } from '../../tools/go/build/node-toolchain.ts';
 import { checkGo, untestedWarning } from './check-go.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const folder = scratchFolder('faultlab-doctor-');
 afterEach(() => void vi.unstubAllEnvs());

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { run, type Outcome } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const folder = scratchFolder('faultlab-histories-');
 

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { expect, test } from 'vitest';
 import { models, type HistoryFormat } from '../../porcupine-ts/index.ts';
 import { MAIN, run } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const folder = scratchFolder('faultlab-start-');
 

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { transformSync } from 'esbuild';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { models } from '../../porcupine-ts/index.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const page = ['checker.md', 'consistency.md', 'formats.md']

@@ -13,7 +13,7 @@ import { parseTrace } from '../../framework/definitions/files/trace-file.ts';
 import { VERSION } from '../../framework/common/version.ts';
 import { run, start, type Outcome, type StartOptions } from '../testing/built-command.ts';
 import { jsonLines, type Json } from '../testing/json-lines.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const folder = scratchFolder('faultlab-e2e-');
 

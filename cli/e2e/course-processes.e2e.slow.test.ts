@@ -10,7 +10,7 @@ import { readTestSuite } from '../../tools/go/course/node-test-suite.ts';
 import { edited, hasGo, processTests } from '../../tools/go/testing/node-solutions.ts';
 import { tracedModule, withFiles } from '../../tools/go/testing/node-solutions.ts';
 import { MAIN, run } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const cwd = scratchFolder('faultlab-processes-');
 

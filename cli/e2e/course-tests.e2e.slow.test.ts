@@ -11,7 +11,7 @@ import {
   withFiles,
 } from '../../tools/go/testing/node-solutions.ts';
 import { run } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const cwd = scratchFolder('faultlab-course-');
 

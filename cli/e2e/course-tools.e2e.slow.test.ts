@@ -10,7 +10,7 @@ import { whyNoRaceDetector } from '../../tools/go/build/node-toolchain.ts';
 import { findDelve } from '../../tools/go/course/node-debug.ts';
 import { hasGo, processTests, tracedModule } from '../../tools/go/testing/node-solutions.ts';
 import { run, start } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const cwd = scratchFolder('faultlab-tools-');
 

@@ -19,7 +19,7 @@ import {
   type EntranceName,
   type Program,
 } from '../testing/entrances.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const root = scratchFolder('faultlab-demands-');
 beforeAll(() => {

@@ -1,7 +1,7 @@
 /** Runs the demo with the built command. */
 import { expect, test } from 'vitest';
 import { run, start } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const cwd = scratchFolder('faultlab-demo-');
 

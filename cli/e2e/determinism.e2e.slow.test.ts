@@ -7,7 +7,7 @@ import path from 'node:path';
 import { expect, test } from 'vitest';
 import { testRegressions } from '../../tools/testing/node-regressions.ts';
 import { run } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const page = readFileSync(new URL('../../docs/determinism.md', import.meta.url), 'utf8');
 const folder = scratchFolder('faultlab-determinism-');

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { EXAMPLES, run } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const example = (name: string): string => readFileSync(join(EXAMPLES, name), 'utf8');
 const bank = example('deposits.scenario.ts').replace(/ {2}autoFaults.*\n/, '');

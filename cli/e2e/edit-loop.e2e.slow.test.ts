@@ -12,7 +12,7 @@ import {
   withFiles,
 } from '../../tools/go/testing/node-solutions.ts';
 import { EXAMPLES, run, start } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const cwd = scratchFolder('faultlab-loop-');
 

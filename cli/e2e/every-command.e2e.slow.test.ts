@@ -1,7 +1,7 @@
 /** Runs every command once. The other files of this folder test them in depth. */
 import { expect, test } from 'vitest';
 import { EXAMPLES, run } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const cwd = scratchFolder('faultlab-commands-');
 

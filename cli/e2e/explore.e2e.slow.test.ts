@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { run, type Outcome } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const cwd = scratchFolder('faultlab-explore-');
 

@@ -6,7 +6,7 @@ import { packageFile } from '../../framework/common/node-package-file.ts';
 import { run } from '../testing/built-command.ts';
 import { withCluster } from '../../tools/testing/labs.ts';
 import { loadCode } from '../../tools/testing/node-loader.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const cwd = scratchFolder('faultlab-half-');
 

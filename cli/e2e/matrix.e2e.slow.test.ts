@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { MatrixRow, MatrixSummary } from '../../tools/grade/matrix/kill-matrix.ts';
 import { run, type Outcome } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const folder = scratchFolder('faultlab-matrix-');
 

@@ -12,7 +12,7 @@ import {
   type PlaygroundConfig,
 } from '../../framework/report/page/playground-config.ts';
 import { run, start } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const folder = scratchFolder('faultlab-play-');
 

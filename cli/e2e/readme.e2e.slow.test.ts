@@ -4,7 +4,7 @@ import path from 'node:path';
 import { expect, test } from 'vitest';
 import { run, SHRINKING } from '../testing/built-command.ts';
 import { missingExcerpts, updatedSample } from '../testing/samples.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const folder = scratchFolder('faultlab-readme-');

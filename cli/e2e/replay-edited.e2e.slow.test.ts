@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { run, type Outcome } from '../testing/built-command.ts';
 import { ExitCode } from '../../framework/definitions/judge/exit-code.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const FILES: Readonly<Record<string, string>> = {
   'wait.scenario.js': `

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { courseTests, hasGo, withFiles } from '../../tools/go/testing/node-solutions.ts';
 import { run, type Outcome } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const cwd = scratchFolder('faultlab-options-');
 

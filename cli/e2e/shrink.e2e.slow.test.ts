@@ -12,7 +12,7 @@ import { describe, expect, test } from 'vitest';
 import type { Plan } from '../../framework/definitions/define/plan.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { EXAMPLES, run, SHRINKING, start, type Outcome } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const folder = scratchFolder('faultlab-shrink-');
 

@@ -1,7 +1,7 @@
 /** Finds and replays a failure with the built command. CI also runs this on Windows and macOS. */
 import { expect, test } from 'vitest';
 import { run } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const cwd = scratchFolder('faultlab-smoke-');
 

@@ -7,7 +7,7 @@ import { VERSION } from '../../framework/common/version.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import { testRegressions } from '../../tools/testing/index.ts';
 import { run, type Outcome } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const cwd = scratchFolder('faultlab-stored-');
 

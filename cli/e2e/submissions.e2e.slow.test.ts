@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { sum } from '../../framework/common/sum.ts';
 import { zipOf } from '../testing/archives.ts';
 import { EXAMPLES, run } from '../testing/built-command.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const cwd = scratchFolder('faultlab-submissions-');
 

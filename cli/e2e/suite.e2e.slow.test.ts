@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { run, start, type Outcome, type StartOptions } from '../testing/built-command.ts';
 import { jsonLines, type Json } from '../testing/json-lines.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const folder = scratchFolder('faultlab-suite-');
 

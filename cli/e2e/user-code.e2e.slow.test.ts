@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { EXAMPLES, SHORT_HANG, run, start, type Outcome } from '../testing/built-command.ts';
 import { jsonLines } from '../testing/json-lines.ts';
-import { scratchFolder } from '../testing/scratch-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const folder = scratchFolder('faultlab-user-');
 

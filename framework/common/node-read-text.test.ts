@@ -1,12 +1,11 @@
-import { existsSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { readText, TextPieces, textPieces } from './node-read-text.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'faultlab-text-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-text-');
 
 function fileOf(bytes: string | Uint8Array): string {
   const file = join(folder, 'file');

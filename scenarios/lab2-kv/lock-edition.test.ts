@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { results } from '../testing/passing.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 /** A lock that ignores its name, which the course's tests of 2025 allow. */
-const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-lock-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-lock-');
 
 const impl = path.join(folder, 'one-lock.ts');
 writeFileSync(

@@ -152,7 +152,7 @@ function checkImport(file: string, specifier: string): string[] {
   }
   const target = path.posix.join(path.posix.dirname(file), specifier);
   const to = folderOf(target);
-  const tests = isForTests(file) ? (rule.tests ?? []) : [];
+  const tests = isForTests(file) ? [...(rule.tests ?? []), 'test-support'] : [];
   const isAllowed = to === from || rule.imports.includes(to) || tests.includes(to);
   if (!isAllowed && !tests.includes(target)) {
     const allowed = rule.imports.map((name) => `${name}/`).join(', ') || 'no other folder';

@@ -2,19 +2,17 @@
  * Tests the built package as a user would: imports it by name and runs the commands that it prints.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { packs } from '../../scenarios/catalogue.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { failureText } from './node-failure-text.ts';
 import { runScenario } from './run-scenario.ts';
+import { scratchFolder } from '../test-support/scratch-folder.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
-const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-testing-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = scratchFolder('faultlab-testing-');
 
 function node(cwd: string, ...args: string[]): { status: number | null; stdout: string } {
   return spawnSync(process.execPath, args, {

@@ -1,14 +1,13 @@
 /** Follows docs/testing.md in a project that has installed the built package. */
 import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { run } from '../../cli/testing/built-command.ts';
+import { scratchFolder } from '../test-support/scratch-folder.ts';
 
 const root = resolve(import.meta.dirname, '../..');
-const folder = fs.mkdtempSync(join(tmpdir(), 'faultlab-project-'));
-afterAll(() => fs.rmSync(folder, { recursive: true, force: true }));
+const folder = scratchFolder('faultlab-project-');
 fs.mkdirSync(join(folder, 'node_modules'));
 fs.symlinkSync(root, join(folder, 'node_modules/faultlab'));
 fs.symlinkSync(join(root, 'node_modules/vitest'), join(folder, 'node_modules/vitest'));

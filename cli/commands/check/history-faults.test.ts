@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../../porcupine-ts/index.ts';
 import { faultsBeside } from './history-faults.ts';
-import { scratchFolder } from '../../testing/scratch-folder.ts';
+import { scratchFolder } from '../../../tools/test-support/scratch-folder.ts';
 
 const folder = scratchFolder('faultlab-faults-');
 

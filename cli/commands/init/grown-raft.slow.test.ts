@@ -11,7 +11,7 @@ import { findStubs } from '../../../framework/loader/user-code/node-stubs.ts';
 import { Fixture } from '../../../framework/loader/load/node-fixture.ts';
 import { labPacks } from '../../../scenarios/labs.ts';
 import { userModules } from '../../../scenarios/node-user-modules.ts';
-import { scratchFolder } from '../../testing/scratch-folder.ts';
+import { scratchFolder } from '../../../tools/test-support/scratch-folder.ts';
 
 const folder = scratchFolder('faultlab-grown-');
 

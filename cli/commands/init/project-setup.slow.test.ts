@@ -6,7 +6,7 @@ import { readManifest } from '../../options/manifest.ts';
 import { INSTALL_SCRIPT, projectVersionNote } from '../../options/project-version.ts';
 import { setUpProject } from './project-setup.ts';
 import { writeSkeleton } from './skeletons.ts';
-import { scratchFolder } from '../../testing/scratch-folder.ts';
+import { scratchFolder } from '../../../tools/test-support/scratch-folder.ts';
 
 const root = scratchFolder('faultlab-setup-');
 

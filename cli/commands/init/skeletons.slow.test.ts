@@ -13,7 +13,7 @@ import { labsOf } from '../../../scenarios/solution-exports.ts';
 import { systemNames } from '../../../scenarios/node-system-names.ts';
 import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { writeSkeleton } from './skeletons.ts';
-import { scratchFolder } from '../../testing/scratch-folder.ts';
+import { scratchFolder } from '../../../tools/test-support/scratch-folder.ts';
 
 const folder = scratchFolder('faultlab-init-');
 

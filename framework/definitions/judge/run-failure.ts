@@ -17,18 +17,8 @@ export type RunFailure = Pick<
 >;
 
 export function failureOf(result: RunResult): RunFailure {
-  const {
-    seed,
-    verdict,
-    class: kind,
-    check,
-    checkTitle,
-    rule,
-    reason,
-    signature,
-    event,
-    repro,
-  } = result;
+  const { seed, verdict, class: kind, check, checkTitle, rule, reason } = result;
+  const { signature, event, repro } = result;
   return { seed, verdict, class: kind, check, checkTitle, rule, reason, signature, event, repro };
 }
 

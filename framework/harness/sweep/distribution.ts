@@ -27,13 +27,6 @@ export class Distribution {
     return total;
   }
 
-  /** Returns the number of values that are at least `least`. */
-  countAtLeast(least: number): number {
-    let count = 0;
-    for (const [value, { times }] of this.counts) if (value >= least) count += times;
-    return count;
-  }
-
   /** Returns each value with its count, in ascending order of value. */
   sorted(): [value: number, count: number][] {
     return [...this.counts]

@@ -1,15 +1,14 @@
 /** Tests that files from other machines load as their clean versions do, in both bundlers. */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { declaredSolution } from './node-project.ts';
 import { loadUserCode } from './node-user-code.ts';
+import { scratchFolder } from '../../../tools/test-support/scratch-folder.ts';
 
 type Files = Readonly<Record<string, string | Buffer>>;
 
-const root = mkdtempSync(join(tmpdir(), 'faultlab-sources-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = scratchFolder('faultlab-sources-');
 
 function folderOf(files: Files): string {
   const folder = mkdtempSync(join(root, 'in-'));

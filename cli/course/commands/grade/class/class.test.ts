@@ -21,7 +21,7 @@ import { KeptGrades } from '../../../../../tools/grade/class/kept.ts';
 import { solutionIn } from '../../../../../tools/grade/class/solution.ts';
 import { unpack } from '../../../../../tools/grade/class/unpack.ts';
 import { declareOutputs } from '../../../../../framework/common/node-outputs.ts';
-import { scratchFolder } from '../../../../testing/scratch-folder.ts';
+import { scratchFolder } from '../../../../../tools/test-support/scratch-folder.ts';
 
 const folder = scratchFolder('faultlab-class-');
 
