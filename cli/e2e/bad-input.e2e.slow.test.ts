@@ -1,17 +1,15 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { MAIN, run, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
-let folder = '';
+const folder = scratchFolder('faultlab-bad-');
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'faultlab-bad-'));
   await faultlab(['run', 'kv/chaos', '--seed', '2']);
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 function faultlab(args: readonly string[], input = '', cwd = folder): Promise<Outcome> {
   return run(args, { cwd, input });

@@ -1,15 +1,13 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdtempSync, writeFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { run, start, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
-let cwd = '';
+const cwd = scratchFolder('faultlab-debug-');
 beforeAll(async () => {
-  cwd = mkdtempSync(join(tmpdir(), 'faultlab-debug-'));
   await faultlab('run kv/chaos --seed 3');
 });
-afterAll(() => rmSync(cwd, { recursive: true }));
 
 function faultlab(line: string, input: string = ''): Promise<Outcome> {
   return run(line, { cwd, env: { COLUMNS: '80' }, input });

@@ -1,19 +1,18 @@
 /** Tests `replay --debug` with a debugger that attaches as an editor does. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { realpathSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { EXAMPLES, run, SHORT_HANG, start, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const CLIENT = fileURLToPath(new URL('../testing/debugger-client.mjs', import.meta.url));
 
-const cwd = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab debugger-')));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = realpathSync(scratchFolder('faultlab debugger-'));
 
 /** Writes a scenario whose server runs `statement`, on line 7, for its third request. */
 function scenarioFile(name: string, statement: string): string {

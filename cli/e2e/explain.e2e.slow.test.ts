@@ -1,22 +1,13 @@
 /** Tests that a report leads from a failure to the user's line. */
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { EXAMPLES, run, SHRINKING, start } from '../testing/built-command.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
-const cwd = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab explain-')));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = realpathSync(scratchFolder('faultlab explain-'));
 
 /** Writes the example Raft with one change, and returns the file's name. */
 function raftWith(name: string, find: string | RegExp, replacement: string): string {

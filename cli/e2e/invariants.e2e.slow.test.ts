@@ -1,13 +1,13 @@
 /** Tests `--invariants`, and the replay of the failures that a test's own checks have found. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { run, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const root = resolve(import.meta.dirname, '../..');
-const cwd = mkdtempSync(join(tmpdir(), 'faultlab-invariants-'));
+const cwd = scratchFolder('faultlab-invariants-');
 const write = (name: string, text: string): void => writeFileSync(join(cwd, name), text);
 const faultlab = (line: string): Promise<Outcome> => run(line, { cwd });
 
@@ -72,7 +72,6 @@ beforeAll(() => {
   const guide = readFileSync(join(root, 'docs/properties.md'), 'utf8');
   write('guide.ts', /```ts\n(import \{ raftInvariant[^]*?)```/.exec(guide)![1]!);
 });
-afterAll(() => rmSync(cwd, { recursive: true }));
 
 test.each([
   ['run kvraft --time 1s --invariants guide.ts', 0, /\n +1 of your invariants held\n/],

@@ -1,16 +1,15 @@
 /** Tests MapReduce jobs over a user's own files. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { inputFiles } from '../options/input-files.ts';
 import { run, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
-let folder = '';
+const folder = scratchFolder('faultlab-job-');
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'faultlab-job-'));
   mkdirSync(join(folder, 'in'));
   for (let i = 0; i < 3; i++) writeFileSync(join(folder, 'in', `${i}.txt`), text(i));
   const lines = Array.from({ length: 400 }, (_, i) => `${String(i).padStart(4, '0')} löwe\n`);
@@ -23,7 +22,6 @@ beforeAll(() => {
   writeFileSync(join(folder, 'app.ts'), APPLICATION);
   writeFileSync(join(folder, 'ascii.ts'), ASCII_WORDS);
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const text = (i: number): string => `der Löwe und ${'die Maus '.repeat(i * 900)}\n`.repeat(i + 1);
 

@@ -1,20 +1,18 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { completionScripts, shells, type Shell } from '../completion/scripts.ts';
 import { exampleCommands } from '../examples.ts';
 import { MAIN, run } from '../testing/built-command.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
-let folder = '';
+const folder = scratchFolder('faultlab-shell-');
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'faultlab-shell-'));
   symlinkSync(process.execPath, join(folder, 'node'));
   const text = `#!/bin/sh\nexec node '${MAIN}' "$@"\n`;
   writeFileSync(join(folder, 'faultlab'), text, { mode: 0o755 });
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 function shell(name: Shell, ...args: readonly string[]): { out: string; err: string } {
   const path = `${folder}${delimiter}${process.env['PATH']}`;

@@ -2,18 +2,17 @@
  * Checks docs/commands.md and docs/tutorial.md against the built command. With UPDATE_DOCS=1, the
  * tests rewrite the generated parts of both pages instead.
  */
-import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { withSharedOptions } from '../testing/shared-options.ts';
 import { run, SHRINKING } from '../testing/built-command.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const UPDATE_COMMAND = 'npm run refresh -- docs';
 
 const root = path.resolve(import.meta.dirname, '../..');
-const folder = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab-manual-')));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = realpathSync(scratchFolder('faultlab-manual-'));
 
 const readPage = (page: string): string => readFileSync(path.join(root, page), 'utf8');
 

@@ -1,15 +1,15 @@
 /** Sends every option that writes a file through the same conditions. */
 import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { Command } from 'commander';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { courseTests, hasGo } from '../../tools/go/testing/node-solutions.ts';
 import { program } from '../main.ts';
 import { zipOf } from '../testing/archives.ts';
 import { MAIN, run, start, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 /** A command line that ends in an option, and a file that the command reads, if there is one. */
 type Row = readonly [line: string, input?: string | undefined];
@@ -63,7 +63,7 @@ const OTHERS = new Set(
   --crash --cut --field --trace --serve --seeds --count --json`.split(/\s+/),
 );
 
-const root = fs.mkdtempSync(join(tmpdir(), 'faultlab-outputs-'));
+const root = scratchFolder('faultlab-outputs-');
 const template = join(root, 'template');
 let cwd = template;
 
@@ -130,7 +130,6 @@ beforeEach(() => {
   cwd = fs.mkdtempSync(join(root, 'case-'));
   fs.cpSync(template, cwd, { recursive: true });
 });
-afterAll(() => fs.rmSync(root, { recursive: true }));
 
 test('the tables have every option that may write a file', () => {
   const optionsOf = (command: Command, path: string): string[] => [

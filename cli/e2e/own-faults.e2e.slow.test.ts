@@ -1,16 +1,15 @@
 /** Tests that the commands and the library keep the faults and settings of a user's scenario. */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import { loadScenario, testProperty } from '../../tools/testing/index.ts';
 import { run } from '../testing/built-command.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'faultlab own faults-'));
+const cwd = scratchFolder('faultlab own faults-');
 mkdirSync(join(cwd, 'node_modules'));
 symlinkSync(packageFile('.'), join(cwd, 'node_modules', 'faultlab'), 'junction');
-afterAll(() => rmSync(cwd, { recursive: true }));
 
 let files = 0;
 

@@ -1,9 +1,9 @@
 /** Tests that the commands accept a user's packs just like the built-in ones. */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { SHORT_HANG, run, type Outcome } from '../testing/built-command.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const PACK = `
 import { definePack, defineScenario, z } from 'faultlab/scenarios';
@@ -57,9 +57,8 @@ export default definePack({
 });
 `;
 
-let cwd = '';
+const cwd = scratchFolder('faultlab-packs-');
 beforeAll(() => {
-  cwd = mkdtempSync(join(tmpdir(), 'faultlab-packs-'));
   writeFileSync(join(cwd, 'own.ts'), PACK);
   writeFileSync(join(cwd, 'mine.ts'), 'export const isRight = (): boolean => false;\n');
   writeFileSync(join(cwd, 'throws.ts'), `\nthrow new Error('not yet');\n`);
@@ -69,7 +68,6 @@ beforeAll(() => {
   writeFileSync(join(cwd, 'empty.ts'), PACK.replace('[quiet]', '[]'));
   writeFileSync(join(cwd, 'other.ts'), 'export default 1;\n');
 });
-afterAll(() => rmSync(cwd, { recursive: true }));
 
 const faultlab = (line: string, env = {}): Promise<Outcome> => run(line, { cwd, env });
 

@@ -1,16 +1,12 @@
 /** Tests whose code the commands run in a project from `init`. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { run } from '../testing/built-command.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
-let cwd = '';
+const cwd = scratchFolder('faultlab project-');
 beforeAll(async () => {
-  cwd = mkdtempSync(join(tmpdir(), 'faultlab project-'));
   await run('init raft .', { cwd });
 });
-afterAll(() => rmSync(cwd, { recursive: true }));
 
 const TEST = 'TestInitialElection3A';
 

@@ -1,14 +1,13 @@
 /** Tests the questions that a reader can ask a replay. */
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { readLayer } from '../../framework/loader/user-code/internal/node-layer-files.ts';
 import { RAFT_LAYER } from '../../scenarios/lab3-raft/reference-layer.ts';
 import { run, start } from '../testing/built-command.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
-const cwd = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab-questions-')));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = realpathSync(scratchFolder('faultlab-questions-'));
 
 writeFileSync(
   path.join(cwd, 'desk.ts'),

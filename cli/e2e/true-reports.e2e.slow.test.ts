@@ -1,12 +1,11 @@
 /** Tests that the lines of a report say what happened, on small runs. */
-import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { EXAMPLES, run, SHRINKING } from '../testing/built-command.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
-const cwd = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab-reports-')));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = realpathSync(scratchFolder('faultlab-reports-'));
 
 writeFileSync(
   path.join(cwd, 'door.ts'),

@@ -1,6 +1,5 @@
 import {
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmdirSync,
@@ -8,22 +7,20 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { inputFiles } from './input-files.ts';
 import { checkOutFolder, writeOutFolder } from '../commands/run/out-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
-let folder = '';
+const folder = scratchFolder('faultlab-files-');
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'faultlab-files-'));
   for (const name of ['a.md', 'b.txt', 'ab.md', 'x/c.md', 'x/y/d.md', 'x/y/+.md']) {
     mkdirSync(join(folder, name, '..'), { recursive: true });
     writeFileSync(join(folder, name), name);
   }
   writeFileSync(join(folder, 'binary'), 'text\0');
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const found = (...patterns: string[]): string[] =>
   inputFiles(patterns.map((pattern) => join(folder, pattern))).map(({ file }) =>

@@ -1,12 +1,10 @@
-import { mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { makeFolder } from './node-make-folder.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
-let root = '';
-beforeAll(() => (root = mkdtempSync(join(tmpdir(), 'faultlab-folder-'))));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = scratchFolder('faultlab-folder-');
 
 test('a folder is created with its parents, and creating it again is harmless', () => {
   const folder = join(root, 'a', 'b', 'c');

@@ -1,14 +1,12 @@
-import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { inputSize, readInput } from './node-input.ts';
+import { scratchFolder } from '../../../tools/test-support/scratch-folder.ts';
 
-let folder = '';
-beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-input-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-input-');
 
 test('adjacent ranges of a file return each line exactly once', () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'ß', '😀', '\n', ' '), maxLength: 60 });

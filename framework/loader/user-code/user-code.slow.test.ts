@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { packs } from '../../../scenarios/catalogue.ts';
 import { Registry } from '../../pack/registry.ts';
 import { userModules } from '../../../scenarios/node-catalogue.ts';
@@ -10,12 +9,11 @@ import { onScript } from '../../nodejs/load/bundle-script.ts';
 import { BundleCache, withBundleCache } from './internal/node-compile.ts';
 import { loadUserCode, type UserCode } from './node-user-code.ts';
 import { Fixture } from '../load/node-fixture.ts';
+import { scratchFolder } from '../../../tools/test-support/scratch-folder.ts';
 
 const registry = new Registry(packs);
 
-let folder = '';
-beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-user-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchFolder('faultlab-user-');
 
 function fileOf(name: string, text: string): string {
   const path = join(folder, name);

@@ -2,15 +2,15 @@
  * Tests servers that reply to reads without adding them to the log (Raft §8). One of them is
  * correct, and the others occasionally return a stale value.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { loadUserCode } from '../../../framework/loader/user-code/node-user-code.ts';
 import { userModules } from '../../node-catalogue.ts';
 import { type Change, withChanges } from '../../source-changes.ts';
 import { failedCheck } from '../../testing/node-changed-example.ts';
 import { lab4 } from '../pack.ts';
+import { scratchFolder } from '../../../tools/test-support/scratch-folder.ts';
 
 /**
  * A server that skips the log for reads. The leader waits until a follower has replied to a request
@@ -48,9 +48,8 @@ export function makeReplicatedKvServer(env, host) {
   return { getState: () => server.getState(), handlers: { ...server.handlers, get } };
 }`;
 
-const folder = mkdtempSync(join(tmpdir(), 'leader-changes-'));
+const folder = scratchFolder('leader-changes-');
 let files = 0;
-afterAll(() => rmSync(folder, { recursive: true }));
 
 async function failedCheckWith(...changes: Change[]): Promise<string | undefined> {
   const file = join(folder, `server-${files++}.js`);

@@ -1,13 +1,12 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, mkdtempSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { assignLabs } from './node-copies.ts';
 import { coordinatorAddress } from '../wasm/node-edition-params.ts';
 import { filesOf, findModule, findModules, findRenamedPackages } from './node-module.ts';
+import { scratchFolder } from '../../test-support/scratch-folder.ts';
 
-const temporary = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab-modules-')));
-afterAll(() => rmSync(temporary, { recursive: true }));
+const temporary = realpathSync(scratchFolder('faultlab-modules-'));
 
 function folderWith(files: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(path.join(temporary, 'labs-'));
