@@ -14,11 +14,11 @@ import * as fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { builderProblem, isInstalled, viteProblem, vitestProblem } from './build/problems.cjs';
+import { nodeProblem } from './node-problem.cjs';
 
 const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 const tsc = path.join(root, 'node_modules', 'typescript', 'bin', 'tsc');
 const vite = path.join(root, 'node_modules', 'vite', 'package.json');
-const nodeMin = [20, 19];
 
 const PARTS_WITHOUT_VITE = ['command', 'library', 'declarations'];
 const ALL_PARTS = [...PARTS_WITHOUT_VITE, 'viewer', 'playground'];
@@ -46,7 +46,7 @@ export function setup(project) {
 
 /** @type {(words: string[]) => void} */
 function main([mode, ...rest]) {
-  requireNode();
+  if (nodeProblem !== undefined) throw new Stop(nodeProblem);
   const problem = vitestProblem();
   if (problem !== undefined) {
     if (/^(pre)?test/.test(process.env.npm_lifecycle_event ?? '')) throw new Stop(problem);
@@ -81,12 +81,6 @@ class Stop extends Error {
     super(message);
     this.code = code;
   }
-}
-
-function requireNode() {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  if (major > nodeMin[0] || (major === nodeMin[0] && minor >= nodeMin[1])) return;
-  throw new Stop(`Faultlab needs Node ${nodeMin.join('.')} or newer; this is ${process.version}.`);
 }
 
 // --- dependencies -------------------------------------------------------------------------------

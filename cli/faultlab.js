@@ -15,6 +15,8 @@ if (process.platform === 'win32' && !process.stdout.isTTY && !process.env.FORCE_
 
 /** Returns the entry file of the built command. A clone first builds it if that is necessary. */
 function findCommand() {
+  const { nodeProblem } = require('./node-problem.cjs');
+  if (nodeProblem !== undefined) throw new Error(nodeProblem);
   if (exists('build/update.cjs')) return require('./build/update.cjs').currentCommand();
   if (exists('../dist/cli/main.js')) return '../dist/cli/main.js';
   // An installed package has no sources. If its dist/ is missing, its scripts did not run.

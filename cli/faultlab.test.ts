@@ -1,5 +1,5 @@
-import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -7,8 +7,8 @@ import { copyPath } from '../framework/common/node-copy.ts';
 
 test('in a package that was not built, the command says what to do', () => {
   const root = mkdtempSync(join(tmpdir(), 'faultlab-unbuilt-'));
-  writeFileSync(join(root, 'package.json'), '{"type": "module"}');
-  copyPath(join(import.meta.dirname, 'faultlab.js'), join(root, 'cli/faultlab.js'));
+  for (const file of ['../package.json', 'faultlab.js', 'node-problem.cjs'])
+    copyPath(join(import.meta.dirname, file), join(root, 'cli', file));
   const { status, stdout, stderr } = spawnSync(process.execPath, [join(root, 'cli/faultlab.js')], {
     encoding: 'utf8',
   });
@@ -27,39 +27,32 @@ test('the prepare script succeeds in a package that has no build scripts', () =>
   expect(status).toBe(0);
 });
 
-/** Runs the first step of an npm script in a clone whose packages lack Vite's native one. */
-function firstStep(script: string, version: string, name = 'clone-'): SpawnSyncReturns<string> {
-  const root = mkdtempSync(join(tmpdir(), `faultlab-${name}`));
-  onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const file of ['bootstrap.mjs', 'build'])
-    copyPath(join(import.meta.dirname, file), join(root, 'cli', file));
-  const native = `node_modules/@rolldown/binding-${process.platform}-${process.arch}`;
-  const lock = { packages: { [native]: { version: '1.0.0', optional: true } } };
-  writeFileSync(join(root, 'package-lock.json'), JSON.stringify(lock));
-  mkdirSync(join(root, 'node_modules'));
-  writeFileSync(join(root, 'node_modules/.package-lock.json'), '{"packages":{}}');
-  const npm = join(root, 'npm.js');
-  writeFileSync(npm, 'console.log(process.argv[2]);');
-  const env = { npm_lifecycle_event: script, npm_command: 'run', npm_execpath: npm };
-  const setVersion = `Object.defineProperty(process.versions, 'node', { value: '${version}' })`;
-  const words = [`--import=data:text/javascript,${setVersion}`, 'cli/bootstrap.mjs', 'install'];
-  const options = { cwd: root, env: { ...process.env, ...env } };
-  return spawnSync(process.execPath, words, { ...options, encoding: 'utf8' });
-}
-
 test.each([
-  ['prestart', 0, /^Warning: Node\.js 22\.11\.0 cannot .* 22\.12/],
-  ['pretest', 1, /^\S* ?Node\.js 22\.11\.0 cannot .* 22\.12/],
-])('on a Node.js that Vite rejects, the script %s exits with %i', (script, status, text) => {
-  const stderr = expect.stringMatching(text);
-  expect(firstStep(script, '22.11.0')).toMatchObject({ status, stdout: '', stderr });
-});
+  ['faultlab.js', 64],
+  ['bootstrap.mjs', 1],
+])('on an old Node.js, %s names the version to install', (file, status) => {
+  const setVersion = "Object.defineProperty(process.versions, 'node', { value: '24.11.0' })";
+  const words = [`--import=data:text/javascript,${setVersion}`, join(import.meta.dirname, file)];
+  const stderr = expect.stringContaining(
+    'Node.js 24.11.0 is too old. Install Node.js 26 or newer.',
+  );
 
-test("after an upgrade of Node.js, Vite's missing native package is installed", () => {
-  expect(firstStep('pretest', '22.12.0')).toMatchObject({ status: 0, stdout: 'ci\n' });
+  expect(spawnSync(process.execPath, words, { encoding: 'utf8' })).toMatchObject({
+    status,
+    stderr,
+  });
 });
 
 test.each(['#', '?'])('the tests name a %s in the path, with which Vitest cannot run', (sign) => {
-  const stderr = expect.stringContaining(`path contains "${sign}"`);
-  expect(firstStep('pretest', '22.12.0', sign)).toMatchObject({ status: 1, stderr });
+  const root = mkdtempSync(join(tmpdir(), `faultlab-${sign}`));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  for (const file of ['../package.json', 'bootstrap.mjs', 'node-problem.cjs', 'build'])
+    copyPath(join(import.meta.dirname, file), join(root, 'cli', file));
+  const env = { ...process.env, npm_lifecycle_event: 'pretest' };
+  const options = { cwd: root, env, encoding: 'utf8' } as const;
+
+  expect(spawnSync(process.execPath, ['cli/bootstrap.mjs', 'install'], options)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining(`path contains "${sign}"`),
+  });
 });

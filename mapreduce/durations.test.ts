@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Durations } from './durations.ts';
 
-test('median returns the middle duration for any insertion order', () => {
-  fc.assert(
+test('median returns the middle duration for any insertion order', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(1000)), (all) => {
       const durations = new Durations();
       expect(durations.median).toBeUndefined();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Attempt, CompleteArgs, Job } from './contract.ts';
 import { JobTable } from './job-table.ts';
@@ -143,9 +143,9 @@ function key({ kind, task }: Attempt): string {
 const sizes = fc.tuple(fc.integer({ min: 1, max: 5 }), fc.integer({ min: 1, max: 4 }));
 
 describe('for any reports in any order', () => {
-  test("each task's output counts once, and reduces wait for all maps", () => {
+  test("each task's output counts once, and reduces wait for all maps", async () => {
     const runScript = fc.tuple(sizes, fc.boolean(), fc.array(step, { maxLength: 80 }));
-    fc.assert(
+    await fc.assert(
       fc.property(runScript, ([[maps, reduces], backups, steps]) => {
         const run = new TestRun(jobOf(maps, reduces, backups));
         for (const next of steps) {
@@ -157,8 +157,8 @@ describe('for any reports in any order', () => {
     );
   });
 
-  test('a job can finish, because every missing task is reassigned on timeout', () => {
-    fc.assert(
+  test('a job can finish, because every missing task is reassigned on timeout', async () => {
+    await fc.assert(
       fc.property(
         fc.tuple(sizes, fc.array(step, { maxLength: 80 })),
         ([[maps, reduces], steps]) => {

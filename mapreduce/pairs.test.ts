@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Application, KeyValue } from './contract.ts';
 import { wordCount } from './apps/word-count.ts';
@@ -28,8 +28,8 @@ function decoded(...contents: string[]): Groups {
 }
 
 describe('a file of pairs', () => {
-  test('round-trips any characters', () => {
-    fc.assert(
+  test('round-trips any characters', async () => {
+    await fc.assert(
       fc.property(pairs, (all) => {
         expect(decoded(encode(grouped(all)))).toEqual(grouped(all));
       }),
@@ -53,12 +53,12 @@ describe('a file of pairs', () => {
     );
   });
 
-  test('is rejected if it is truncated', () => {
+  test('is rejected if it is truncated', async () => {
     const cut = fc.tuple(pairs, fc.nat()).map(([all, at]) => {
       const whole = encode(grouped(all));
       return whole.slice(0, at % whole.length);
     });
-    fc.assert(
+    await fc.assert(
       fc.property(cut, (part) => {
         expect(() => decoded(part)).toThrow(SyntaxError);
       }),
@@ -69,8 +69,8 @@ describe('a file of pairs', () => {
 describe('the buckets of a map task', () => {
   const plain: Application = { map: () => [], reduce: () => '' };
 
-  test('hold every pair once, in the bucket of its key', () => {
-    fc.assert(
+  test('hold every pair once, in the bucket of its key', async () => {
+    await fc.assert(
       fc.property(pairs, fc.integer({ min: 1, max: 7 }), (all, reduces) => {
         const buckets = bucketsOf(all, plain, reduces);
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { partitionOf } from './pairs.ts';
 
@@ -14,9 +14,9 @@ test.each([
   expect(partitionOf(key, ALL)).toBe(hash & 0x7fffffff);
 });
 
-test('the hash covers the UTF-8 bytes of any key', () => {
+test('the hash covers the UTF-8 bytes of any key', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'ß', 'ж', '€', '汉', '😀', '\0') });
-  fc.assert(
+  await fc.assert(
     fc.property(text, (key) => {
       let hash = 0x811c9dc5n;
       for (const byte of new TextEncoder().encode(key)) {
@@ -27,8 +27,8 @@ test('the hash covers the UTF-8 bytes of any key', () => {
   );
 });
 
-test('a key always maps to the same valid reduce task', () => {
-  fc.assert(
+test('a key always maps to the same valid reduce task', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.integer({ min: 1, max: 4000 }), (key, reduces) => {
       expect(partitionOf(key, reduces)).toBe(partitionOf(key, ALL) % reduces);
     }),

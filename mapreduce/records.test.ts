@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { BadRecords } from './bad-records.ts';
 import type { Application } from './contract.ts';
@@ -22,8 +22,8 @@ const picky: Application = {
 };
 
 describe('the lines of a split', () => {
-  test('cover the whole split, with consecutive offsets', () => {
-    fc.assert(
+  test('cover the whole split, with consecutive offsets', async () => {
+    await fc.assert(
       fc.property(content, (text) => {
         const lines = linesOf(text);
         expect(lines.join('')).toBe(text);

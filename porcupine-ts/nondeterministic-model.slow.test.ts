@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from './check.ts';
 import type { Operation } from './history/operation.ts';
@@ -41,10 +41,10 @@ const candidates: Model<string, RegisterInput, RegisterOutput> = {
 describe('a nondeterministic model', () => {
   const powerSet = toModel(lossy);
 
-  test('agrees with an equivalent deterministic model and with brute force', () => {
+  test('agrees with an equivalent deterministic model and with brute force', async () => {
     const verdicts = { ok: 0, illegal: 0, unknown: 0 };
     const workload = register({ keys: 1, values: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const random = randomSource(seed);
         const options = { operations: 6, clients: 3, pendingPercent: 10 };

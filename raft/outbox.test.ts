@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Outbox } from './outbox.ts';
 
@@ -18,9 +18,9 @@ test('a step without changes waits for earlier steps', () => {
   expect(released).toEqual(['write', 'answer']);
 });
 
-test('steps are released once and in order, when all earlier ones are durable', () => {
+test('steps are released once and in order, when all earlier ones are durable', async () => {
   const steps = fc.array(fc.boolean(), { maxLength: 12 });
-  const property = fc.property(steps, fc.infiniteStream(fc.nat(11)), (written, order) => {
+  const property = fc.property(steps, fc.iterator(fc.nat(11)), (written, order) => {
     const outbox = new Outbox();
     const released: number[] = [];
     const waiting = new Map<number, () => void>();
@@ -42,7 +42,7 @@ test('steps are released once and in order, when all earlier ones are durable', 
       waiting.delete(next);
     }
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('a step added during a release is released in order', () => {

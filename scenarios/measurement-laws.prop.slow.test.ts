@@ -31,7 +31,7 @@ function forAll<T>(
   check: (input: T) => Promise<void>,
 ): Promise<void> {
   const numRuns = process.env['FAULTLAB_DEEP'] === '1' ? 20 * runs : runs;
-  return fc.assert(fc.asyncProperty(fc.noBias(inputs), check), {
+  return fc.assert(fc.property(fc.noBias(inputs), check), {
     ...(numRuns === runs && { seed: 1 }),
     numRuns,
     endOnFailure: true,

@@ -1,5 +1,5 @@
 /** Compares the calls that an invariant of operations gets with the history of the run. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   defineScenario,
@@ -58,7 +58,7 @@ const crashes = fc.uniqueArray(fc.tuple(fc.constantFrom(...CLIENTS), fc.nat(60))
 
 test('an invariant gets exactly the operations that end, and changes no digest', async () => {
   const counts = { restarted: 0, lost: 0, unanswered: 0 };
-  const property = fc.asyncProperty(fc.nat(), crashes, async (seed, downs) => {
+  const property = fc.property(fc.nat(), crashes, async (seed, downs) => {
     const faults: FaultAction[] = [
       { id: 'loss', kind: 'loss', ppm: 200_000, atMs: 0 },
       ...downs.map(([node, atMs]) => ({ id: node, kind: 'crash', node, atMs, untilMs: atMs + 5 })),

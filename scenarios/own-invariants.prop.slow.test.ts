@@ -1,5 +1,5 @@
 /** Compares the calls that an invariant gets with the states of the nodes after every event. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { LabStates } from '../framework/harness/run/internal/lab-states.ts';
 import { kvInvariant } from '../kvsrv/index.ts';
@@ -60,7 +60,7 @@ test.each([
 ] as const)(
   'an invariant of %s is called for exactly the states of a run',
   async (kind, define) => {
-    const property = fc.asyncProperty(runs, async ({ seed, keys, crashes }) => {
+    const property = fc.property(runs, async ({ seed, keys, crashes }) => {
       vi.restoreAllMocks();
       const inspected = inspectEveryEvent(FIELDS[kind]);
       const steps: Pick<Step<NodeState>, 'node' | 'before'>[] = [];

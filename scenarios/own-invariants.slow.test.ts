@@ -1,6 +1,6 @@
 /** Tests a user's own invariants of the labs, and `cluster.inspect`. */
 import { inspect, isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { loadUserInvariants } from '../framework/loader/user-code/node-user-invariants.ts';
 import { kvInvariant, makeKvServer, type KvState, type MakeKvServer } from '../kvsrv/index.ts';

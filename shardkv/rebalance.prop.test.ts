@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkConfig, type ShardConfig } from './config.ts';
 import { joined, left, moved, movesBetween, rebalance } from './rebalance.ts';
@@ -24,8 +24,8 @@ function fewestMoves(shards: readonly number[], groups: readonly number[]): numb
   return shards.length - kept.reduce((sum, load) => sum + load, 0);
 }
 
-test('groups differ by at most one shard, with the fewest possible moves', () => {
-  fc.assert(
+test('groups differ by at most one shard, with the fewest possible moves', async () => {
+  await fc.assert(
     fc.property(owners, gids, (shards, groups) => {
       const after = rebalance(shards, groups);
       const spread = loads(after, groups);
@@ -39,8 +39,8 @@ test('groups differ by at most one shard, with the fewest possible moves', () =>
   );
 });
 
-test('the result does not depend on the group order, and is stable', () => {
-  fc.assert(
+test('the result does not depend on the group order, and is stable', async () => {
+  await fc.assert(
     fc.property(owners, gids, (shards, groups) => {
       const after = rebalance(shards, groups);
 
@@ -50,12 +50,12 @@ test('the result does not depend on the group order, and is stable', () => {
   );
 });
 
-test('shards only move to joining groups or from leaving groups', () => {
+test('shards only move to joining groups or from leaving groups', async () => {
   const first: ShardConfig = { num: 1, shards: Array<number>(12).fill(1), groups: { 1: ['g1'] } };
   const changes = fc.array(fc.tuple(fc.boolean(), fc.integer({ min: 1, max: 8 })), {
     maxLength: 30,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(changes, (list) => {
       let config = first;
       for (const [joins, gid] of list) {

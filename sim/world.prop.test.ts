@@ -1,5 +1,5 @@
 /** Checks determinism by running random programs with random faults in several configurations. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import {
@@ -226,7 +226,7 @@ describe('a seed and a plan', () => {
   test('give the same run on any host, with or without tracing and guards', async () => {
     let events = 0;
     await fc.assert(
-      fc.asyncProperty(anyCase, async (experiment) => {
+      fc.property(anyCase, async (experiment) => {
         const first = await execute(experiment);
         expect(first.failure).toBeUndefined();
         events += first.events;
@@ -243,7 +243,7 @@ describe('a seed and a plan', () => {
 
   test('give the same trace, record by record', async () => {
     await fc.assert(
-      fc.asyncProperty(anyCase, async (experiment) => {
+      fc.property(anyCase, async (experiment) => {
         const [one, other] = [new Trace(), new Trace()];
         await execute(experiment, { trace: one });
         await execute(experiment, { trace: other });

@@ -79,7 +79,7 @@ function experimentsOf(name: string): fc.Arbitrary<Settings> {
 }
 
 test.for(systemNames)('%s keeps serving in any tolerated experiment', async (name) => {
-  const property = fc.asyncProperty(experimentsOf(name), fc.nat(999), async (settings, seed) => {
+  const property = fc.property(experimentsOf(name), fc.nat(999), async (settings, seed) => {
     const run = await runExperiment(name, settings, seed);
     const { verdict, reason, unrecovered } = run.result;
 

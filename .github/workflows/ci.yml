@@ -22,7 +22,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - run: npm ci --no-audit --no-fund
       - run: npm run check:static
@@ -35,25 +35,20 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The suites are spread over the supported versions of Node.
         include:
           - suite: first-steps
-            node: 20
             command: .ci/first-steps
           - suite: main
-            node: 20
             command: npm test && npm run test:rest
           - suite: slow
-            node: 22
             command: npm run test:slow -- --exclude 'tools/go/**'
           - suite: browser
-            node: 24
             command: npm run site && FAULTLAB_CHROMIUM=$(command -v google-chrome) npm run test:browser
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci --no-audit --no-fund
       - run: ${{ matrix.command }}
@@ -64,16 +59,15 @@ jobs:
           path: .faultlab/test-costs.jsonl
           include-hidden-files: true
 
-  # The other jobs use fast-check 4 and Vitest 4, which also run on Node 20.
   peers:
-    name: fast-check 5 and Vitest 5
+    name: versions 4 and 5 of fast-check and Vitest
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm ci --no-audit --no-fund
       - run: .ci/peers npm 4
@@ -87,7 +81,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm ci --no-audit --no-fund
       - run: .ci/install 11 12
@@ -99,13 +93,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The oldest and the newest supported release, and whatever is released next.
-        go: ['1.22', '1.27', stable]
+        # The supported release, and whatever is released next.
+        go: ['1.27', stable]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - uses: actions/setup-go@v7
         with:
@@ -122,7 +116,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - uses: actions/setup-go@v7
         with:
@@ -144,7 +138,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - uses: actions/setup-go@v7
         with:
@@ -154,39 +148,16 @@ jobs:
       - run: npm run build
       - run: node cli/faultlab.js test tools/go/testing/processes --lab 3A --count 3
 
-  # Simulated Node.js builds on the host's own modules, which differ between versions.
-  nodejs:
-    name: simulated Node.js on node ${{ matrix.node }}
-    runs-on: ubuntu-latest
-    timeout-minutes: 20
-    strategy:
-      fail-fast: false
-      matrix:
-        # The main tests cover Node 20.
-        node: [22, 24, 26]
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with:
-          node-version: ${{ matrix.node }}
-          cache: npm
-      - run: npm ci --no-audit --no-fund
-      - run: npx vitest run framework/nodejs/
-
   # The README's two commands, in a folder with an accent. Every system must produce the same runs.
   # The slow tests need Linux, for its signals and devices.
   platform:
-    name: node ${{ matrix.node }} on ${{ matrix.os }}
+    name: ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 20
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest]
-        node: [20, 22, 24, 26]
-        include:
-          - { os: macos-latest, node: 22 }
-          - { os: windows-latest, node: 22 }
+        os: [ubuntu-latest, macos-latest, windows-latest]
     defaults:
       run:
         shell: bash
@@ -197,7 +168,7 @@ jobs:
           path: José
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       - name: Run the demo
         run: |
           npm start -- --all | tee screen.txt
@@ -207,7 +178,7 @@ jobs:
         run: npm test && npm run test:slow -- smoke
       - uses: actions/upload-artifact@v7
         with:
-          name: digest-${{ matrix.os }}-${{ matrix.node }}
+          name: digest-${{ matrix.os }}
           path: José/digest.txt
 
   one-digest:

@@ -4,7 +4,6 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-// Node 21 lacks this function, and so gets no cache.
 const { crc32 } = require('node:zlib');
 
 const CHECKSUM_BYTES = 4;
@@ -72,7 +71,6 @@ function readCodeCache(file, isTrusted = isPrivate) {
  * @type {(file: string, script: import('node:vm').Script, mode?: number) => void}
  */
 function writeCodeCache(file, script, mode) {
-  if (crc32 === undefined) return;
   const next = `${file}.${require('node:crypto').randomUUID()}`;
   try {
     const code = script.createCachedData();

@@ -17,21 +17,8 @@ function pathProblem(character, failure) {
 /** Returns a sentence if Vitest cannot run. */
 const vitestProblem = () => viteProblem() ?? pathProblem('#', 'Vitest cannot run the tests');
 
-/**
- * Returns a sentence if Vite cannot run in this folder, or on a Node.js that Faultlab itself
- * supports. npm leaves out Vite's native package on such a version.
- * @type {() => string | undefined}
- */
-function viteProblem() {
-  const version = process.versions.node;
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  if (major !== 21 && (major !== 22 || minor >= 12))
-    return pathProblem('?', 'Vite cannot run the tests or build the pages');
-  return (
-    `Node.js ${version} cannot run a clone's tests or build its pages. ` +
-    'Use Node.js 22.12 or newer, or 20.19.'
-  );
-}
+/** Returns a sentence if Vite cannot run. */
+const viteProblem = () => pathProblem('?', 'Vite cannot run the tests or build the pages');
 
 /**
  * Describes how a failed builder has ended. It exits with 1 only after it has printed an error.
@@ -52,11 +39,6 @@ function isInstalled(folder) {
   const wanted = readLock(path.join(folder, 'package-lock.json'));
   const present = readLock(path.join(folder, 'node_modules', '.package-lock.json'));
   if (wanted === undefined || present === undefined) return false;
-  // npm has left out Vite's native package if an earlier Node.js was not supported.
-  const native = `@rolldown/binding-${process.platform}-${process.arch}`;
-  const hasNative = (/** @type {object} */ lock) =>
-    Object.keys(lock).some((name) => name.includes(native));
-  if (viteProblem() === undefined && hasNative(wanted) && !hasNative(present)) return false;
   return Object.entries(wanted).every(([name, entry]) => {
     if (name === '') return true;
     const found = present[name];

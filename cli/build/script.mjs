@@ -15,7 +15,7 @@ const OPTIONS = {
   // A script that is loaded from V8's code cache cannot use dynamic import.
   supported: { 'dynamic-import': false },
   platform: 'node',
-  target: 'node20.19',
+  target: 'node26',
   // esbuild cannot be bundled, because it includes a native executable.
   external: ['esbuild'],
   // The package's main file is UMD, whose calls of `require` esbuild cannot follow.

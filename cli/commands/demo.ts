@@ -1,10 +1,10 @@
+import { availableParallelism } from 'node:os';
 import pc from 'picocolors';
 import { packs } from '../../scenarios/catalogue.ts';
 import type { Pack } from '../../framework/pack/pack.ts';
 import { suiteOf } from '../../scenarios/suite.ts';
 import { VERSION } from '../../framework/common/version.ts';
 import { inOrder } from '../../framework/loader/workers/in-order.ts';
-import { availableCores } from '../../framework/loader/workers/node-cores.ts';
 import { OUTPUT, runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';
 import { ExitCode, worstExitCode } from '../../framework/definitions/judge/exit-code.ts';
 import { failureHead, seconds, verdictText, wrap } from '../../framework/report/text/run.ts';
@@ -135,7 +135,10 @@ async function printTable(
 ): Promise<SweepSummary[]> {
   print(pc.dim(`${row([heading, 'runs', 'simulated', 'took'])}   verdict`));
   const all: SweepSummary[] = [];
-  const lanes = Array.from({ length: Math.min(PACKS_AT_ONCE, availableCores()) }, (_, i) => i);
+  const lanes = Array.from(
+    { length: Math.min(PACKS_AT_ONCE, availableParallelism()) },
+    (_, i) => i,
+  );
   const status = new ProgressLine();
   const run = async (_lane: number, pack: Pack): Promise<readonly [Pack, SweepSummary[]]> => [
     pack,

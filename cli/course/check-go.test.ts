@@ -16,7 +16,7 @@ function installGo(version: string): void {
 }
 
 test.each([
-  ['go1.21.13', 'go1.21.13 is too old'],
+  ['go1.26.8', 'go1.26.8 is too old'],
   ['go1.99.0', 'go1.99.0 is not supported'],
 ])('%s is named as the problem', async (version, message) => {
   installGo(version);
@@ -24,7 +24,7 @@ test.each([
   expect((await checkGo()).problem).toContain(message);
 });
 
-test('only a release after the newest supported one gets a warning', () => {
-  expect(untestedWarning(`go${SUPPORTED_GO.newest}.12`)).toBeUndefined();
-  expect(untestedWarning('go1.99rc1')).toContain('go1.99rc1 is newer than the supported releases');
+test('only a release after the supported one gets a warning', () => {
+  expect(untestedWarning(`go${SUPPORTED_GO}.12`)).toBeUndefined();
+  expect(untestedWarning('go1.99rc1')).toContain('go1.99rc1 is newer than the supported release');
 });

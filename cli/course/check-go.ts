@@ -12,7 +12,7 @@ import { isUsage } from '../../framework/common/usage-error.ts';
 export interface GoCheck {
   readonly version?: string;
   readonly problem?: string;
-  /** Set if Go can be used, but is newer than every release that Faultlab is tested with. */
+  /** Set if Go can be used, but is newer than the release that Faultlab is tested with. */
   readonly warning?: string | undefined;
 }
 
@@ -29,13 +29,12 @@ export async function checkGo(): Promise<GoCheck> {
   }
 }
 
-/** Returns a warning if a version of Go is newer than the supported ones. */
+/** Returns a warning if a version of Go is newer than the supported one. */
 export function untestedWarning(version: string): string | undefined {
-  const { oldest, newest } = SUPPORTED_GO;
-  // Every patch release of the newest version is supported.
-  if (compareVersions(version, `${newest}.999`) <= 0) return undefined;
+  // Every patch release of that version is supported.
+  if (compareVersions(version, `${SUPPORTED_GO}.999`) <= 0) return undefined;
   return (
-    `${version} is newer than the supported releases, Go ${oldest} to ${newest}. Faultlab's ` +
-    'patches apply to it, but if a seed gives different runs, use a supported release.'
+    `${version} is newer than the supported release, Go ${SUPPORTED_GO}. Faultlab's ` +
+    'patches apply to it, but if a seed gives different runs, use the supported release.'
   );
 }

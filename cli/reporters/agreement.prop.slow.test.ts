@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { SweepHeader } from '../../framework/definitions/files/sweep-file.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
@@ -179,7 +179,7 @@ test.for([
       expect(readProse(prose)).toEqual(truth.failures > 0 ? truth : { verdict: 'pass' });
   };
   const onlyOtherFails: Round[] = [['pass', kind === 'lab' ? ['violation'] : []]];
-  await fc.assert(fc.asyncProperty(fc.array(round, { minLength: 1, maxLength: 4 }), agrees), {
+  await fc.assert(fc.property(fc.array(round, { minLength: 1, maxLength: 4 }), agrees), {
     numRuns: 20,
     examples: [[onlyOtherFails]],
   });

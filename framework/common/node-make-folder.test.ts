@@ -20,7 +20,7 @@ test('a file or dangling link in the path is an error', () => {
   symlinkSync(join(root, 'nowhere', 'at', 'all'), join(root, 'link'));
 
   expect(() => makeFolder(file)).toThrow(/EEXIST/);
-  expect(() => makeFolder(join(file, 'below'))).toThrow(/ENOTDIR|EEXIST/); // EEXIST on Node 22+.
+  expect(() => makeFolder(join(file, 'below'))).toThrow(/EEXIST/);
   expect(() => makeFolder(join(root, 'link'))).toThrow(/EEXIST/);
 });
 

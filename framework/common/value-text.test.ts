@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { capturedText, captureValue, fieldsText, jsonText, valueText } from './value-text.ts';
 
@@ -55,7 +55,7 @@ test.each([
   expect(valueText(value)).toBe(text);
 });
 
-test('different values have different texts, if there is room', () => {
+test('different values have different texts, if there is room', async () => {
   const word = fc.constantFrom('a', '1', 'a b', 'a:1', '', '"', 'NaN', 'undefined', 'constructor');
   const { value } = fc.letrec<{ value: unknown }>((tie) => ({
     value: fc.oneof(
@@ -69,7 +69,7 @@ test('different values have different texts, if there is room', () => {
   }));
   const seen = new Map<string, unknown>();
 
-  for (const one of fc.sample(value, 3000)) {
+  for (const one of await fc.sample(value, { numRuns: 3000 })) {
     const text = valueText(one, Infinity);
     if (seen.has(text)) expect(isDeepStrictEqual(one, seen.get(text))).toBe(true);
     seen.set(text, one);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { grep, invertedIndex, partitionOf, sequential, sort, wordCount } from '../index.ts';
 
@@ -36,9 +36,9 @@ test.each(['b\n\na\n', 'b\r\n\r\na\r\n', '\uFEFFb\n\na'])(
   },
 );
 
-test('sort partitions lines in order and into similar-sized ranges', () => {
+test('sort partitions lines in order and into similar-sized ranges', async () => {
   const lines = fc.uniqueArray(fc.string(), { minLength: 40, maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(lines, fc.integer({ min: 1, max: 9 }), (all, reduces) => {
       const { partition } = sort(all);
       const places = all.toSorted().map((line) => partition!(line, reduces));

@@ -1,7 +1,7 @@
 /**
  * Compares the exact algorithms with the general search and, on small histories, with brute force.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from '../check.ts';
 import type { Operation } from '../history/operation.ts';
@@ -80,12 +80,12 @@ function suspiciousHistory<S, I extends { readonly op: string }, O>(
   });
 }
 
-function agreement<S, I extends { readonly op: string }, O>(
+async function agreement<S, I extends { readonly op: string }, O>(
   create: () => FaultyWorkload<S, I, O>,
   least: MinimumCounts,
-): void {
+): Promise<void> {
   const counts = { ok: 0, illegal: 0, unknown: 0, exact: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 31 }), (seed) => {
       const workload = create();
       const history = suspiciousHistory(workload, randomSource(seed));
@@ -149,23 +149,32 @@ const withAlgorithm = Object.keys(everyModel).filter((name) => {
 });
 
 describe('the exact algorithms agree with the general search', () => {
-  test.each(withAlgorithm)('%s, with repeated values', (name) => {
+  test.each(withAlgorithm)('%s, with repeated values', async (name) => {
     const least = MINIMUM_WITH_REPEATS[name] ?? { illegal: 100, exact: 100 };
-    agreement(() => workloadOf(name, one), least);
+    await agreement(() => workloadOf(name, one), least);
   });
-  test('register', () => {
-    agreement(() => distinct(workloads.register(two), value), { illegal: 400, exact: 2300 });
+  test('register', async () => {
+    await agreement(() => distinct(workloads.register(two), value), { illegal: 400, exact: 2300 });
   });
-  test('cas-register', () => {
-    agreement(() => distinct(workloads.casRegister(one), value), { illegal: 300, exact: 1400 });
+  test('cas-register', async () => {
+    await agreement(() => distinct(workloads.casRegister(one), value), {
+      illegal: 300,
+      exact: 1400,
+    });
   });
-  test('append, with distinguishable strings', () => {
-    agreement(() => distinct(workloads.append(one), separate), { illegal: 500, exact: 2250 });
+  test('append, with distinguishable strings', async () => {
+    await agreement(() => distinct(workloads.append(one), separate), { illegal: 500, exact: 2250 });
   });
-  test('append, with overlapping strings', () => {
-    agreement(() => distinct(workloads.append(one), overlapping), { illegal: 450, exact: 1700 });
+  test('append, with overlapping strings', async () => {
+    await agreement(() => distinct(workloads.append(one), overlapping), {
+      illegal: 450,
+      exact: 1700,
+    });
   });
-  test('append-list', () => {
-    agreement(() => distinct(workloads.appendList(one), value), { illegal: 350, exact: 2200 });
+  test('append-list', async () => {
+    await agreement(() => distinct(workloads.appendList(one), value), {
+      illegal: 350,
+      exact: 2200,
+    });
   });
 });

@@ -1,13 +1,13 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ddmin } from './ddmin.ts';
 
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
 
 describe('ddmin', () => {
-  test('finds the needed items at any position, and keeps their order', () => {
+  test('finds the needed items at any position, and keeps their order', async () => {
     const subset = fc.uniqueArray(fc.nat(199), { minLength: 1, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(subset, (needed) => {
         const found = ddmin(numbers(200), (kept) => needed.every((each) => kept.includes(each)));
         expect(found).toEqual(needed.toSorted((a, b) => a - b));
@@ -28,13 +28,13 @@ describe('ddmin', () => {
     expect(count(100_000)).toBeLessThan(2 * count(1000));
   });
 
-  test('returns a 1-minimal list even for a non-monotone predicate', () => {
-    fc.assert(
-      fc.property(fc.integer({ min: 1, max: 12 }), fc.infiniteStream(fc.boolean()), (n, coins) => {
+  test('returns a 1-minimal list even for a non-monotone predicate', async () => {
+    await fc.assert(
+      fc.property(fc.integer({ min: 1, max: 12 }), fc.iterator(fc.boolean()), (n, coins) => {
         const answers = new Map<string, boolean>();
         const holds = (kept: readonly number[]): boolean => {
           const key = kept.join();
-          const known = answers.get(key) ?? (kept.length === n || coins.next().value);
+          const known = answers.get(key) ?? (kept.length === n || coins.next().value!);
           answers.set(key, known);
           return known;
         };

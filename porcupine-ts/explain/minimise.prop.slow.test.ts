@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from '../check.ts';
 import type { Operation } from '../history/operation.ts';
@@ -93,10 +93,10 @@ function expectIndependent<S, I, O>(
   }
 }
 
-function minimalCores<S, I, O>(workload: FaultyWorkload<S, I, O>): void {
+async function minimalCores<S, I, O>(workload: FaultyWorkload<S, I, O>): Promise<void> {
   const { model } = workload;
   let illegal = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anySeed, (seed) => {
       const options = { operations: 6, clients: 3, pendingPercent: 10 };
       const { history, fault } = planted(workload, options, seed);
@@ -141,11 +141,11 @@ test.each([
   expectMinimal(casRegisterModel, history, minimise(casRegisterModel, history, violation!));
 });
 
-test('hundreds of operations are reduced to the few that matter', () => {
+test('hundreds of operations are reduced to the few that matter', async () => {
   const workload = workloads.versionedKv({ keys: 3, values: 1000 });
   const { model } = workload;
   const sizes: number[] = [];
-  fc.assert(
+  await fc.assert(
     fc.property(anySeed, (seed) => {
       const { history, fault } = planted(workload, { operations: 300, clients: 5 }, seed);
       const { violation } = checkOperations(model, history);

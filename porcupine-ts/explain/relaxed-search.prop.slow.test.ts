@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../history/operation.ts';
 import { buildTimeline } from '../history/timeline.ts';
@@ -25,9 +25,9 @@ function drawHistory<S, I, O>(workload: FaultyWorkload<S, I, O>, seed: number): 
   });
 }
 
-function agreement<S, I, O>(workload: FaultyWorkload<S, I, O>): void {
+async function agreement<S, I, O>(workload: FaultyWorkload<S, I, O>): Promise<void> {
   let illegal = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 31 }), (seed) => {
       const operations = drawHistory(workload, seed);
       const timeline = buildTimeline(operations);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from '../check.ts';
 import { checkEvents, checkEventsAsync } from '../check-events.ts';
@@ -81,8 +81,8 @@ describe('a history of events', () => {
     expect(checkEvents(registerModel, events('c')).verdict).toBe('illegal');
   });
 
-  test('round-trips with the equivalent history of operations', () => {
-    fc.assert(
+  test('round-trips with the equivalent history of operations', async () => {
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const workload = register({ keys: 2, values: 2 });
         const random = randomSource(seed);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ascending } from './stamp-order.ts';
 
@@ -24,8 +24,8 @@ test.each([
   ['fractions', finite],
   ['zeros of both signs', fc.constantFrom(0, -0, 0.5, -0.5)],
   ['everything', fc.oneof(finite, integer, fc.constantFrom(Infinity, -Infinity, 0, -0, 5e-324))],
-])('%s are ordered as by a stable sort', (_name, stamp) => {
-  fc.assert(
+])('%s are ordered as by a stable sort', async (_name, stamp) => {
+  await fc.assert(
     fc.property(stampsOf(stamp), (stamps) => {
       const sorted = [...stamps.keys()].toSorted((a, b) => {
         if (stamps[a] === stamps[b]) return 0;

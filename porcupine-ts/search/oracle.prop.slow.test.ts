@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { PartResult, Violation } from '../check-result.ts';
 import { replay } from '../certify.ts';
@@ -169,9 +169,11 @@ function searchClasses<S, I, O>(
   return outcomes.every((outcome) => outcome === 'ok') ? 'ok' : 'illegal';
 }
 
-function agreement<S, I, O>(create: (variety: workloads.Variety) => FaultyWorkload<S, I, O>): void {
+async function agreement<S, I, O>(
+  create: (variety: workloads.Variety) => FaultyWorkload<S, I, O>,
+): Promise<void> {
   const counts = { ok: 0, illegal: 0, unknown: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 31 }), fc.constantFrom(...varieties), (seed, v) => {
       const { model, ...workload } = create(v);
       const history = suspiciousHistory({ model, ...workload }, randomSource(seed));
@@ -198,7 +200,7 @@ function agreement<S, I, O>(create: (variety: workloads.Variety) => FaultyWorklo
   expect(counts.illegal).toBeGreaterThan(eachVerdictMin);
 }
 
-test('operations that occupy slots but have no effect do not change a verdict', () => {
+test('operations that occupy slots but have no effect do not change a verdict', async () => {
   const workload = workloads.register({ keys: 1, values: 2 });
   const idle = (count: number, call: number): Operation<RegisterInput, RegisterOutput>[] =>
     Array.from({ length: count }, (_, index) => ({
@@ -206,7 +208,7 @@ test('operations that occupy slots but have no effect do not change a verdict', 
       call,
       input: { op: 'read', key: 'k0' },
     }));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 0, max: 2 ** 31 }),
       fc.constantFrom(28, 31, 60, 64, 92),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Log } from './log.ts';
 import type { LogEntry } from './messages.ts';
@@ -73,7 +73,7 @@ function compare(log: Log, { terms, snapshotIndex, truncations }: Model): void {
   }
 }
 
-test('a log matches a plain list of entries after any changes', () => {
+test('a log matches a plain list of entries after any changes', async () => {
   const property = fc.property(fc.array(change, { maxLength: 30 }), (changes) => {
     const log = new Log(0, 0, []);
     const model: Model = { terms: [], snapshotIndex: 0, truncations: 0 };
@@ -82,7 +82,7 @@ test('a log matches a plain list of entries after any changes', () => {
       compare(log, model);
     }
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
 test('a log starts after the snapshot that it is given', () => {

@@ -1,8 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Action, runActions, type RunOptions } from '../testing/random-run.ts';
 import { runTranscript } from '../testing/transcript.ts';
 import { type Rules, rules } from './rules.ts';
+import { checkProperty } from '../../tools/test-support/check-property.ts';
 
 const at = fc.nat(4);
 const whom = fc.nat(31);
@@ -55,7 +56,7 @@ const actions = fc.array(action, { maxLength: 200, size: 'max' });
  * Builds the property that a cluster never violates the safety properties in Figure 3. `changed`
  * overrides some of the correct protocol rules.
  */
-function safe(changed: Partial<Rules>): fc.IProperty<[RunOptions, Action[]]> {
+function safe(changed: Partial<Rules>): fc.Property<[RunOptions, Action[]]> {
   return fc.property(options, actions, (drawn, script) => {
     const run = runActions(script, { ...drawn, rules: { ...rules, ...changed } });
     if (run.violation === undefined) return;
@@ -63,8 +64,8 @@ function safe(changed: Partial<Rules>): fc.IProperty<[RunOptions, Action[]]> {
   });
 }
 
-test('Figure 3 holds under message loss, delay, duplication and crashes', () => {
-  fc.assert(safe({}), { numRuns: 1000 });
+test('Figure 3 holds under message loss, delay, duplication and crashes', async () => {
+  await fc.assert(safe({}), { numRuns: 1000 });
 });
 
 /**
@@ -166,22 +167,26 @@ const wrongRules: [wrong: string, change: Partial<Rules>, broken: RegExp][] = [
 const SEED = 4;
 
 describe('the property fails when', () => {
-  test.each(wrongRules)('%s', (_wrong, change, broken) => {
-    const found = fc.check(safe(change), { seed: SEED, numRuns: 2500, endOnFailure: true });
+  test.each(wrongRules)('%s', async (_wrong, change, broken) => {
+    const found = await checkProperty(safe(change), {
+      seed: SEED,
+      numRuns: 2500,
+      endOnFailure: true,
+    });
     expect(found.failed && String(found.errorInstance)).toMatch(broken);
   });
 });
 
-test('a counterexample is printed as a short, runnable transcript', () => {
+test('a counterexample is printed as a short, runnable transcript', async () => {
   const change: Partial<Rules> = { isQuorum: (state, servers) => 2 * servers >= state.size };
-  const { errorInstance } = fc.check(safe(change), { seed: SEED, numRuns: 2500 });
+  const { errorInstance } = await checkProperty(safe(change), { seed: SEED, numRuns: 2500 });
   const [violation, ...transcript] = (errorInstance as Error).message.split('\n');
   expect(transcript.filter((line) => line.startsWith('> ')).length).toBeLessThan(10);
   expect(transcript.at(-2)).toBe(`  VIOLATES ${violation}`);
   expect(runTranscript(transcript.join('\n'), { ...rules, ...change })).toBe(transcript.join('\n'));
 });
 
-test('the generated runs include elections, commits, snapshots and crashes', () => {
+test('the generated runs include elections, commits, snapshots and crashes', async () => {
   const seen = { leaders: 0, committed: 0, snapshots: 0, restored: 0, crashes: 0 };
   const property = fc.property(options, actions, (drawn, script) => {
     const { cores } = runActions(script, drawn);
@@ -194,7 +199,7 @@ test('the generated runs include elections, commits, snapshots and crashes', () 
     const installs = [...cores.messages.values()].filter(({ name }) => name.startsWith('s'));
     seen.restored += installs.filter(({ replies }) => replies.length > 0).length;
   });
-  fc.assert(property, { seed: SEED, numRuns: 300 });
+  await fc.assert(property, { seed: SEED, numRuns: 300 });
   expect(seen.leaders).toBeGreaterThan(100);
   expect(seen.committed).toBeGreaterThan(300);
   expect(seen.snapshots).toBeGreaterThan(40);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { SubmitResult } from './contract.ts';
 import type { Waiting } from './rules.ts';
@@ -19,8 +19,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 describe('pending requests', () => {
-  test('completes exactly the requests that have a result, once each', () => {
-    fc.assert(
+  test('completes exactly the requests that have a result, once each', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const pending = new PendingRequests();
         const waiting = new Map<string, Waiting>();

@@ -2,7 +2,7 @@
  * Checks that every submitted request gets exactly one result, and that the result is correct,
  * under any legal Raft behaviour.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World, type Env } from '../../sim/index.ts';
@@ -96,7 +96,7 @@ class TestRun {
 test('every request gets exactly one result, and it is truthful', async () => {
   const seen = { OK: 0, 'surely not': 0, maybe: 0, 'maybe, and it was': 0 };
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
       const runScript = new TestRun();
       await runScript.run(steps);
       const all = runScript.requests(runScript.committed);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Env } from '../../sim/index.ts';
 import { diskPersister } from './disk-persister.ts';
@@ -82,7 +82,7 @@ function heldBy(disk: FakeDisk): Held {
 const NOTHING: Held = { state: '', snapshot: undefined };
 
 describe('a persister on a disk', () => {
-  test('returns what it was given, before and after a restart', () => {
+  test('returns what it was given, before and after a restart', async () => {
     const property = fc.property(changes, (script) => {
       const disk = new FakeDisk();
       const persister = open(disk);
@@ -97,10 +97,10 @@ describe('a persister on a disk', () => {
         expect(heldBy(disk)).toEqual(held);
       }
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 
-  test('applies a change atomically, wherever a crash interrupts it', () => {
+  test('applies a change atomically, wherever a crash interrupts it', async () => {
     const property = fc.property(changes, fc.array(fc.nat(3)), (script, crashes) => {
       const disk = new FakeDisk();
       let held = NOTHING;
@@ -120,7 +120,7 @@ describe('a persister on a disk', () => {
         held = found;
       });
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
   test('removes old incremental files on save, even after a crash', () => {

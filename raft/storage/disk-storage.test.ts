@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { follower, installed } from '../testing/build.ts';
@@ -142,7 +142,7 @@ describe.each([...diskProfiles.keys()])('a storage on a disk (%s)', (profile) =>
   test('recovers an acknowledged or later state after any crash', async () => {
     const seen = { crashes: 0, kept: 0, lost: 0 };
     const crashes = fc.array(anyCrash, { minLength: 1, maxLength: 3 });
-    const property = fc.asyncProperty(fc.nat(), anyScript, crashes, async (seed, script, at) => {
+    const property = fc.property(fc.nat(), anyScript, crashes, async (seed, script, at) => {
       const found = await live(profile, seed, script, at);
       seen.crashes += found.crashes;
       seen.kept += found.kept;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checksum, DamagedState, readRecords, type StateRecord, writeRecord } from './record.ts';
 
@@ -37,19 +37,19 @@ test('the checksum is CRC-32', () => {
   expect(checksum('')).toBe('00000000');
 });
 
-test('the checksum of two strings equals that of their concatenation', () => {
+test('the checksum of two strings equals that of their concatenation', async () => {
   const unit = fc.integer({ min: 0, max: 0xffff });
   const anyText = fc.array(unit, { maxLength: 20 }).map((units) => String.fromCharCode(...units));
-  fc.assert(
+  await fc.assert(
     fc.property(anyText, anyText, (a, b) => {
       expect(checksum(a, b)).toBe(bitByBit(a + b));
     }),
   );
 });
 
-test('long strings, which are read from a buffer, have the same checksum', () => {
+test('long strings, which are read from a buffer, have the same checksum', async () => {
   const ascii = fc.string({ unit: 'binary-ascii', minLength: 40, maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(ascii, fc.constantFrom('', 'é', '漢'), (long, end) => {
       expect(checksum('file', long + end)).toBe(bitByBit(`file${long}${end}`));
     }),

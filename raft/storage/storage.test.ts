@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Changes } from '../core/effects.ts';
 import type { LogEntry } from '../core/messages.ts';
@@ -61,7 +61,7 @@ function after(before: Durable, change: Drawn, number: number): [Durable, Change
   return [durable, { ...none, snapshot: durable.snapshot }];
 }
 
-test('recovery returns the persisted state after any sequence of changes', () => {
+test('recovery returns the persisted state after any sequence of changes', async () => {
   const property = fc.property(fc.array(drawn, { maxLength: 20 }), (script) => {
     const persister = new MemoryPersister();
     let state = NOTHING;
@@ -78,7 +78,7 @@ test('recovery returns the persisted state after any sequence of changes', () =>
       state = next;
     });
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 test('the cost of a change does not depend on the log length', () => {

@@ -1,10 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
 import type { Plan } from '../../framework/definitions/define/plan.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import { bearableKinds, clientIntents, faultActions, plans } from '../../tools/testing/index.ts';
 import { drawing, eachKind, passing, ActivityTotals } from '../testing/passing-plans.ts';
+import { checkProperty } from '../../tools/test-support/check-property.ts';
 
 const registry = new Registry(packs);
 const shared = registry.scenario('mapreduce/chaos-shared');
@@ -55,7 +56,7 @@ test.each([
 test('the property finds a buggy variant and shrinks its plan', async () => {
   const code = { layers: registry.bug('MR13').layers, code: { specimen: 'MR13' } };
   const all = plansOf(shared.name, WORKERS);
-  const details = await fc.check(passing(shared, all, { code }), { seed: 2 });
+  const details = await checkProperty(passing(shared, all, { code }), { seed: 2 });
   const [smallest] = details.counterexample ?? [];
 
   expect(details.failed).toBe(true);

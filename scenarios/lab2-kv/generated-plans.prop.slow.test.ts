@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
 import type { Plan } from '../../framework/definitions/define/plan.ts';
@@ -11,6 +11,7 @@ import {
   type CodeUnderTest,
 } from '../../tools/testing/index.ts';
 import { drawing, eachKind, passing, ActivityTotals } from '../testing/passing-plans.ts';
+import { checkProperty } from '../../tools/test-support/check-property.ts';
 
 const registry = new Registry(packs);
 const kv = registry.scenario('kv/chaos');
@@ -103,7 +104,7 @@ describe('the property finds a buggy variant and shrinks its plan', () => {
     ['LK1', lock, lockPlans, { faults: 0, intents: 3 }],
   ] as const)('%s', async (id, scenario, all, most) => {
     const code = bug(id);
-    const details = await fc.check(passing(scenario, all, { code }), { seed: 2 });
+    const details = await checkProperty(passing(scenario, all, { code }), { seed: 2 });
     const [smallest] = details.counterexample ?? [];
 
     expect(details.failed).toBe(true);

@@ -1,5 +1,5 @@
 import { SERVER } from './cluster.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Trace, traceLevels, type TraceRecord } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
@@ -22,8 +22,8 @@ async function traceOf(name: string, plan: Plan): Promise<readonly TraceRecord[]
 
 const without = <T>(list: readonly T[], at: number): T[] => list.filter((_, i) => i !== at);
 
-test('removing clients does not change the operations and settings of the others', () => {
-  fc.assert(
+test('removing clients does not change the operations and settings of the others', async () => {
+  await fc.assert(
     fc.property(chaos, seeds, fc.integer({ min: 2, max: 6 }), (name, seed, clients) => {
       const scenario = registry.scenario(name);
       const more = makePlan(scenario, seed, { params: { clients } });
@@ -42,7 +42,7 @@ test('removing clients does not change the operations and settings of the others
 
 test('removing a fault leaves the run unchanged until the fault would have started', async () => {
   await fc.assert(
-    fc.asyncProperty(chaos, seeds, fc.nat(), async (name, seed, pick) => {
+    fc.property(chaos, seeds, fc.nat(), async (name, seed, pick) => {
       const plan = makePlan(registry.scenario(name), seed);
       fc.pre(plan.faults.length > 0);
       const at = pick % plan.faults.length;
@@ -78,7 +78,7 @@ function fatesOf(records: readonly TraceRecord[], link: (from: string) => boolea
 
 test('removing a client does not change the random draws of other links', async () => {
   await fc.assert(
-    fc.asyncProperty(seeds, fc.nat(), async (seed, pick) => {
+    fc.property(seeds, fc.nat(), async (seed, pick) => {
       const scenario = registry.scenario('kv/chaos');
       const drawn = makePlan(scenario, seed, { faults: [], profile: 'lab-unreliable' });
       const plan: Plan = { ...drawn, ties: 'fifo' };
@@ -105,7 +105,7 @@ test('removing a client does not change the random draws of other links', async 
 
 test('removing a fault does not change the links that it did not affect', async () => {
   await fc.assert(
-    fc.asyncProperty(seeds, fc.nat(), async (seed, pick) => {
+    fc.property(seeds, fc.nat(), async (seed, pick) => {
       const drawn = makePlan(registry.scenario('kv/chaos'), seed, { profile: 'lab-unreliable' });
       // Exclude faults that target the server or all of its traffic, because they affect every
       // link. Also exclude slow links, where a longer reply takes longer to arrive.
@@ -134,8 +134,8 @@ test('removing a fault does not change the links that it did not affect', async 
   );
 });
 
-test('a plan is unchanged after it is saved and loaded', () => {
-  fc.assert(
+test('a plan is unchanged after it is saved and loaded', async () => {
+  await fc.assert(
     fc.property(chaos, fc.string(), (name, seed) => {
       const plan = makePlan(registry.scenario(name), seed);
 
@@ -146,7 +146,7 @@ test('a plan is unchanged after it is saved and loaded', () => {
 
 test('a seed always gives the same digest, with or without a trace', async () => {
   await fc.assert(
-    fc.asyncProperty(chaos, seeds, async (name, seed) => {
+    fc.property(chaos, seeds, async (name, seed) => {
       const scenario = registry.scenario(name);
       const [a, b] = [makePlan(scenario, seed), makePlan(scenario, seed)];
       expect(b).toEqual(a);

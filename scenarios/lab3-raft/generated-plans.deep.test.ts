@@ -1,10 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import { passing } from '../testing/passing-plans.ts';
 import { loadBug } from '../testing/node-changed-example.ts';
 import { raftPlans } from './testing/raft-plans.ts';
+import { checkProperty } from '../../tools/test-support/check-property.ts';
 
 const registry = new Registry(packs);
 const chaos = registry.scenario('raft/chaos-3');
@@ -26,7 +27,7 @@ test.each(bugs.map(({ id }) => id))(
   { timeout: 1_800_000 },
   async (id) => {
     const code = { implementation: await loadBug(registry.bug(id)), code: { specimen: id } };
-    const details = await fc.check(passing(chaos, raftPlans(chaos), { code }), {
+    const details = await checkProperty(passing(chaos, raftPlans(chaos), { code }), {
       seed: 2,
       numRuns: 3000,
     });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/pack/registry.ts';
@@ -6,6 +6,7 @@ import { bearableKinds } from '../../tools/testing/index.ts';
 import { drawing, eachKind, passing, ActivityTotals } from '../testing/passing-plans.ts';
 import { raftPlans } from './testing/raft-plans.ts';
 import { forSomeSeed } from '../testing/some-seed.ts';
+import { checkProperty } from '../../tools/test-support/check-property.ts';
 
 const registry = new Registry(packs);
 const chaos = registry.scenario('raft/chaos-3');
@@ -37,7 +38,7 @@ describe('the property finds a buggy variant and shrinks its plan', () => {
   ])('%s, by %s', async (id, check, most, first) => {
     const code = { layers: registry.bug(id).layers, code: { specimen: id } };
     await forSomeSeed(first, async (seed) => {
-      const details = await fc.check(passing(chaos, raftPlans(chaos), { code }), {
+      const details = await checkProperty(passing(chaos, raftPlans(chaos), { code }), {
         seed,
         numRuns: 100,
       });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
@@ -51,7 +51,7 @@ test('both persisters return the same state and snapshot, before and after crash
     ),
   );
   const lives = fc.array(fc.array(step, { maxLength: 4 }), { maxLength: 4 });
-  const agree = fc.asyncProperty(lives, async (steps) => {
+  const agree = fc.property(lives, async (steps) => {
     expect(await contentsOf('journal', steps)).toEqual(await contentsOf('files', steps));
   });
   await fc.assert(agree, { seed: 1 });

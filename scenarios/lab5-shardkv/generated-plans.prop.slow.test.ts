@@ -1,10 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
 import type { ClientPlan, Plan } from '../../framework/definitions/define/plan.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import { bearableKinds, clientIntents, faultActions, plans } from '../../tools/testing/index.ts';
 import { drawing, eachKind, passing, ActivityTotals } from '../testing/passing-plans.ts';
+import { checkProperty } from '../../tools/test-support/check-property.ts';
 
 const registry = new Registry(packs);
 const chaos = registry.scenario('shardkv/chaos-3');
@@ -112,7 +113,7 @@ describe('the property finds a buggy variant and shrinks its plan', () => {
   ])('%s, by %s', async (id, check, most) => {
     const code = { layers: registry.bug(id).layers, code: { specimen: id } };
     const all = plansOn(id.startsWith('K') ? 'replicated' : 'single');
-    const details = await fc.check(passing(chaos, all, { code }), { seed: 3, numRuns: 100 });
+    const details = await checkProperty(passing(chaos, all, { code }), { seed: 3, numRuns: 100 });
     const [smallest] = details.counterexample ?? [];
     const intents = (ids: readonly string[]): number =>
       smallest!.clients.flatMap((each) => (ids.includes(each.id) ? each.intents : [])).length;

@@ -55,8 +55,8 @@ export function passing(
   scenario: Scenario,
   plans: fc.Arbitrary<Plan>,
   { code = {}, seen }: { readonly code?: CodeUnderTest; readonly seen?: ActivityTotals } = {},
-): fc.IAsyncProperty<[Plan]> {
-  return fc.asyncProperty(plans, async (plan) => {
+): fc.Property<[Plan]> {
+  return fc.property(plans, async (plan) => {
     const { result } = await runScenario(scenario, plan, code);
     // Keep the format `check: reason` in the message, because users' tests match against it.
     if (result.verdict !== 'pass')

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { clockProfile, clockProfiles, World, type ClockProfile } from '../index.ts';
@@ -60,7 +60,7 @@ const anySeed = fc.nat(1_000_000).map(String);
 describe('the interval that a clock reports', () => {
   test('contains the true time, for any profile and at any instant', async () => {
     await fc.assert(
-      fc.asyncProperty(anySeed, anyProfile, anyTimes, async (seed, profile, times) => {
+      fc.property(anySeed, anyProfile, anyTimes, async (seed, profile, times) => {
         const read = await readings(seed, profile, times);
         expect(read.filter(isBroken)).toEqual([]);
         for (const { own, earliest, latest } of read) {
@@ -73,7 +73,7 @@ describe('the interval that a clock reports', () => {
 
   test('still contains the true time under a fault that stays within the error bound', async () => {
     await fc.assert(
-      fc.asyncProperty(anySeed, anyProfile, anyTimes, async (seed, profile, times) => {
+      fc.property(anySeed, anyProfile, anyTimes, async (seed, profile, times) => {
         const wide = { ...profile, boundUs: profile.boundUs + 3000 };
         const fault: FaultAction = { id: 'c', kind: 'clock', atMs: 0, node: 'n', offsetMs: -3 };
         expect((await readings(seed, wide, times, [fault])).filter(isBroken)).toEqual([]);
@@ -83,7 +83,7 @@ describe('the interval that a clock reports', () => {
 
   test('never contains the true time under a fault that exceeds the error bound', async () => {
     await fc.assert(
-      fc.asyncProperty(anySeed, anyProfile, anyTimes, async (seed, profile, times) => {
+      fc.property(anySeed, anyProfile, anyTimes, async (seed, profile, times) => {
         const offsetMs = (2 * profile.boundUs) / 1000 + 1;
         const fault: FaultAction = { id: 'c', kind: 'clock', atMs: 0, node: 'n', offsetMs };
         const read = await readings(seed, profile, times, [fault]);

@@ -3,7 +3,7 @@
  * in the manual. Blocks have two bytes, so that the list is short. A dot stands for a zero.
  */
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { diskProfiles, World, type Env } from '../index.ts';
@@ -161,7 +161,7 @@ describe.each(PROFILES)('the profile %s', (profile) => {
   test('leaves only states that the model allows, and terminate loses nothing', async () => {
     const anySteps = fc.array(anyStep, { minLength: 2, maxLength: 6 });
     await fc.assert(
-      fc.asyncProperty(anySteps, fc.nat(), async (steps, seed) => {
+      fc.property(anySteps, fc.nat(), async (steps, seed) => {
         const found = await simulate(profile, [...steps, ['crash'], ['crash']], seed);
         let versions: readonly Version[] = [{ name: 'f', text: SYNCED }];
         for (const step of steps) {

@@ -2,7 +2,7 @@
  * Runs random disk programs, crashes them, and compares the result with a model of all legal
  * states.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { diskProfiles, World, type Content, type Disk } from '../index.ts';
@@ -280,7 +280,7 @@ describe.each(profiles)('under the profile %s', (profile) => {
   test('a node reads its writes, and a crash leaves a legal, repeatable state', async () => {
     let [crashes, changed] = [0, 0];
     await fc.assert(
-      fc.asyncProperty(anyCase, async (experiment) => {
+      fc.property(anyCase, async (experiment) => {
         const first = await execute(profile, experiment);
         crashes += first.crashes;
         changed += first.changedByCrash;

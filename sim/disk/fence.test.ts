@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { DiskError, World, type Env, type FaultAction } from '../index.ts';
@@ -165,7 +165,7 @@ describe('a fenced disk', () => {
       epoch: fc.option(fc.integer({ min: 1, max: 5 })),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(anyStep, { maxLength: 30 }), async (steps) => {
+      fc.property(fc.array(anyStep, { maxLength: 30 }), async (steps) => {
         const epochs: Record<string, number> = { a: 0, b: 0, c: 0 };
         let highest = 0;
         let expected = '';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { Operation, type OperationKind } from './operation.ts';
 import { Unsynced } from './unsynced.ts';
@@ -26,9 +26,9 @@ function dependsOn(file: string, ops: readonly Operation[]): Operation[] {
   }, []);
 }
 
-test('a file depends on the operations on its name and on names that later renames connect', () => {
+test('a file depends on the operations on its name and on names that later renames connect', async () => {
   let beyondItsName = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(change, { maxLength: 30 }),
       fc.array(fc.constantFrom(...names), { maxLength: 8 }),
@@ -51,9 +51,9 @@ test('a file depends on the operations on its name and on names that later renam
   expect(beyondItsName).toBeGreaterThan(20);
 });
 
-test('a later lookup with a version finds what is left of the lookup at that version', () => {
+test('a later lookup with a version finds what is left of the lookup at that version', async () => {
   const step = fc.oneof(change, change, fc.constantFrom(...names));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
       const unsynced = new Unsynced();
       const lookups: [file: string, version: number, ops: readonly Operation[]][] = [];

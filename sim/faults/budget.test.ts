@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { NodeTarget } from './target.ts';
 import {
@@ -172,8 +172,8 @@ const someCrashes = fc
   )
   .map((all) => all.map(([node, at, ms], i) => crash(`x${i}`, node, at, at + ms)));
 
-test('withinBudget never leaves more nodes down than the budget allows', () => {
-  fc.assert(
+test('withinBudget never leaves more nodes down than the budget allows', async () => {
+  await fc.assert(
     fc.property(someCrashes, fc.integer({ min: 0, max: 3 }), (actions, most) => {
       const left = withinBudget(actions, { ...budget, most });
 

@@ -1,7 +1,7 @@
 /**
  * Faults of every kind that start and end in the middle of node activity, with a hardware model.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import {
@@ -198,7 +198,7 @@ function checkMetrics(metrics: RunMetrics, records: readonly TraceRecord[]): voi
 
 test('have no lasting effect after they end, with or without tracing and metrics', async () => {
   await fc.assert(
-    fc.asyncProperty(anyPlan, async (plan) => {
+    fc.property(anyPlan, async (plan) => {
       const run = await execute(plan, {});
       expect(run.failure).toBeUndefined();
       // Every node is up and receives messages from all others.

@@ -1,5 +1,5 @@
 /** Checks that removing one disk fault from a plan changes only the effects of that fault. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import {
@@ -125,7 +125,7 @@ const keepsFromWriting = (kind: FaultAction['kind']): boolean =>
 test('removing one fault from a plan does not change the effects of the others', async () => {
   let [changed, compared] = [0, 0];
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.string(),
       fc.constantFrom(...diskProfiles.keys()),
       anyFaults,

@@ -1,5 +1,5 @@
 /** Properties of runs with arbitrary faults, and of pairs of runs that differ in one fault. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { Trace, World, type Env, type FaultAction, type Host, type NodeTarget } from '../index.ts';
@@ -213,7 +213,7 @@ describe('a run with any faults', () => {
     let way = 0;
     const started = new Set<string>();
     await fc.assert(
-      fc.asyncProperty(anyPlan, async (plan) => {
+      fc.property(anyPlan, async (plan) => {
         const first = await execute({ plan });
         for (const { kind } of first.world.faultsStarted) started.add(kind);
         const options = otherWays[way++ % otherWays.length]!;
@@ -233,7 +233,7 @@ describe('a run with any faults', () => {
     });
     let [crashes, restarts] = [0, 0];
     await fc.assert(
-      fc.asyncProperty(anyPlan, crash, async (plan, action) => {
+      fc.property(anyPlan, crash, async (plan, action) => {
         const trace = new Trace();
         const faults = [...plan.faults, action];
         const { world, undead } = await execute({ plan: { ...plan, faults }, options: { trace } });
@@ -262,7 +262,7 @@ describe('a run with any faults', () => {
     );
     let concrete = 0;
     await fc.assert(
-      fc.asyncProperty(anyPlan, fc.array(anySelection), async (plan, chosen) => {
+      fc.property(anyPlan, fc.array(anySelection), async (plan, chosen) => {
         const faults = plan.faults.map((fault, i) => aimed(fault, chosen[i]));
         const first = await execute({ plan: { ...plan, faults } });
         const byId = new Map(first.world.faultsStarted.map((fault) => [fault.id, fault]));
@@ -351,7 +351,7 @@ describe('removing one thing from a run leaves all other messages unchanged', ()
     let compared = 0;
     const removed = new Set<string>();
     await fc.assert(
-      fc.asyncProperty(steadyPlan, fc.nat(), async (plan, pick) => {
+      fc.property(steadyPlan, fc.nat(), async (plan, pick) => {
         const at = pick % plan.faults.length;
         const gone = plan.faults[at]!;
         const faults = plan.faults.filter((fault) => fault === gone || isSteady(fault));
@@ -372,7 +372,7 @@ describe('removing one thing from a run leaves all other messages unchanged', ()
   test('a client', async () => {
     let compared = 0;
     await fc.assert(
-      fc.asyncProperty(steadyPlan, anyId, async (plan, silent) => {
+      fc.property(steadyPlan, anyId, async (plan, silent) => {
         // Also exclude crash points. Silencing a node changes the number of env calls that nodes
         // make, so a crash point might never be reached.
         const isApart = (fault: FaultAction): boolean =>
@@ -391,7 +391,7 @@ describe('removing one thing from a run leaves all other messages unchanged', ()
       !['capacity', 'bandwidth', 'crash-point'].includes(fault.kind) &&
       !('burstPpm' in fault && fault.burstPpm !== undefined);
     await fc.assert(
-      fc.asyncProperty(steadyPlan, async (plan) => {
+      fc.property(steadyPlan, async (plan) => {
         const cast = { plan: { ...plan, faults: plan.faults.filter(isApart) } };
         const isOdd: Touches = (_from, _to, type) => type === 'odd';
         compared += await compare(cast, { ...cast, kinds: ['even'] }, isOdd);

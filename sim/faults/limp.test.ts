@@ -1,7 +1,7 @@
 /**
  * Tests the `limp` fault, which slows down hardware: its validation, and what it must not affect.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { PlanError, World, type FaultAction, type WorldPlan } from '../index.ts';
@@ -41,7 +41,7 @@ describe('limp', () => {
     });
     let later = 0;
     await fc.assert(
-      fc.asyncProperty(anyLimp, async ({ factor, node, ...plan }) => {
+      fc.property(anyLimp, async ({ factor, node, ...plan }) => {
         const [without, ms] = await fates(plan);
         const [fatesWith, msWith] = await fates({ ...plan, faults: [{ ...limp, factor, node }] });
         expect(fatesWith).toEqual(without);

@@ -1,5 +1,5 @@
 /** Compares a node's steps and CPU work with a model that schedules them on k cores. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { IDEAL, type HardwareProfile } from './hardware-profile.ts';
@@ -121,7 +121,7 @@ test.each([true, false])(
   async (isSynchronous) => {
     let late = 0;
     await fc.assert(
-      fc.asyncProperty(anySetting, async (setting) => {
+      fc.property(anySetting, async (setting) => {
         // Simultaneous requests may run in either order. Other tests cover that case.
         fc.pre(new Set(setting.tasks.map(({ at }) => at)).size === setting.tasks.length);
         const expected = model(setting);

@@ -1,5 +1,5 @@
 /** Properties of a first-come, first-served queue, for any arrivals and number of servers. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ServiceQueue } from './service-queue.ts';
 
@@ -39,8 +39,8 @@ const servedAt = (all: readonly Served[], at: number): number =>
   all.filter(({ start, end }) => start <= at && at < end).length;
 
 describe('a queue of one server or several', () => {
-  test('starts jobs in arrival order, and never before they arrive', () => {
-    fc.assert(
+  test('starts jobs in arrival order, and never before they arrive', async () => {
+    await fc.assert(
       fc.property(anyServers, anyPieces, (servers, pieces) => {
         const served = serveAll(servers, pieces);
         for (const [i, { from, start }] of served.entries()) {
@@ -51,9 +51,9 @@ describe('a queue of one server or several', () => {
     );
   });
 
-  test('never runs more jobs than it has servers, and never idles while a job waits', () => {
+  test('never runs more jobs than it has servers, and never idles while a job waits', async () => {
     let waited = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(anyServers, anyPieces, (servers, pieces) => {
         const served = serveAll(servers, pieces);
         for (const { from, start } of served) {
@@ -69,8 +69,8 @@ describe('a queue of one server or several', () => {
     expect(waited).toBeGreaterThan(5 * cases);
   });
 
-  test('divides a batch of simultaneous jobs evenly among its servers', () => {
-    fc.assert(
+  test('divides a batch of simultaneous jobs evenly among its servers', async () => {
+    await fc.assert(
       fc.property(
         anyServers,
         fc.integer({ min: 1, max: 50 }),

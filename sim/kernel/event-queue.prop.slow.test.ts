@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EventQueue } from './event-queue.ts';
 
@@ -96,11 +96,11 @@ function execute(steps: readonly Step[]): void {
 }
 
 describe('the event queue', () => {
-  test('orders by time, tie-break and insertion under any sequence of operations', () => {
-    fc.assert(fc.property(fc.array(anyStep, { maxLength: 60 }), execute), { numRuns: 1000 });
+  test('orders by time, tie-break and insertion under any sequence of operations', async () => {
+    await fc.assert(fc.property(fc.array(anyStep, { maxLength: 60 }), execute), { numRuns: 1000 });
   });
 
-  test('gets the same order from a retime that skips the later values', () => {
+  test('gets the same order from a retime that skips the later values', async () => {
     const anyChange = fc.record({ pops: fc.nat(3), latest: fc.nat(300), percent: fc.nat(300) });
     let skipped = 0;
     const orderOf = (times: number[], changes: Change[], isLimited: boolean): unknown[] => {
@@ -120,7 +120,7 @@ describe('the event queue', () => {
       return order;
     };
     const anyTimes = fc.array(fc.oneof(fc.nat(300), anyPower), { minLength: 100, maxLength: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(anyTimes, fc.array(anyChange), (times, changes) => {
         expect(orderOf(times, changes, true)).toEqual(orderOf(times, changes, false));
       }),
@@ -128,10 +128,10 @@ describe('the event queue', () => {
     expect(skipped).toBeGreaterThan(1000);
   });
 
-  test('keeps its order over thousands of entries with equal keys', () => {
+  test('keeps its order over thousands of entries with equal keys', async () => {
     const anyKey = fc.record({ time: fc.nat(20), tie: fc.nat(1) });
     const sizes = { minLength: 2000, maxLength: 4000 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyKey, sizes), (keys) => {
         const queue = new EventQueue<Entry>();
         const oracle = new Oracle();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { bucketOf, highestIn, Histogram } from './histogram.ts';
 
@@ -16,8 +16,8 @@ function histogramOf(all: readonly number[]): Histogram {
 }
 
 describe('a bucket', () => {
-  test('is no wider than 1/128 of its values, and exact up to 255', () => {
-    fc.assert(
+  test('is no wider than 1/128 of its values, and exact up to 255', async () => {
+    await fc.assert(
       fc.property(value, (one) => {
         const bucket = bucketOf(one);
         const highest = highestIn(bucket);
@@ -41,8 +41,8 @@ describe('a bucket', () => {
 });
 
 describe('a histogram', () => {
-  test('reports percentiles that are at least the true value and within 1/128 of it', () => {
-    fc.assert(
+  test('reports percentiles that are at least the true value and within 1/128 of it', async () => {
+    await fc.assert(
       fc.property(values, fc.integer({ min: 0, max: 1000 }), (all, perMille) => {
         const sorted = all.toSorted((a, b) => a - b);
         const rank = Math.max(1, Math.ceil((all.length * perMille) / 1000));
@@ -55,8 +55,8 @@ describe('a histogram', () => {
     );
   });
 
-  test('tracks count, min, max and sum exactly', () => {
-    fc.assert(
+  test('tracks count, min, max and sum exactly', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(1e9), { minLength: 1 }), (all) => {
         const { count, min, max, sum } = histogramOf(all);
         expect([count, min, max]).toEqual([all.length, Math.min(...all), Math.max(...all)]);
@@ -65,8 +65,8 @@ describe('a histogram', () => {
     );
   });
 
-  test('merged with another equals the histogram of all their values', () => {
-    fc.assert(
+  test('merged with another equals the histogram of all their values', async () => {
+    await fc.assert(
       fc.property(fc.array(value), fc.array(value), (some, others) => {
         const merged = histogramOf(some);
         merged.merge(histogramOf(others));
@@ -76,8 +76,8 @@ describe('a histogram', () => {
     );
   });
 
-  test('survives a round trip through plain data', () => {
-    fc.assert(
+  test('survives a round trip through plain data', async () => {
+    await fc.assert(
       fc.property(fc.array(value), (all) => {
         const data = histogramOf(all).toData();
         expect(Histogram.from(data).toData()).toEqual(data);

@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Series } from './series.ts';
 
 const samples = fc.array(fc.tuple(fc.nat(2 ** 31 - 1), fc.nat(1000)), { maxLength: 100 });
 
-test('a series has at most 512 buckets, each of which combines all of its values', () => {
-  fc.assert(
+test('a series has at most 512 buckets, each of which combines all of its values', async () => {
+  await fc.assert(
     fc.property(samples, fc.constantFrom('sum' as const, 'max' as const), (all, fold) => {
       const series = new Series(fold);
       for (const [atUs, value] of all) series.add(atUs, value);
@@ -22,9 +22,9 @@ test('a series has at most 512 buckets, each of which combines all of its values
   );
 });
 
-test('addSpan adds to each bucket its overlap with the time range', () => {
+test('addSpan adds to each bucket its overlap with the time range', async () => {
   const stretch = fc.tuple(fc.nat(2 ** 28), fc.integer({ min: 1, max: 400_000 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(stretch, { maxLength: 30 }), (all) => {
       const series = new Series('sum');
       for (const [from, length] of all) series.addSpan(from, from + length);

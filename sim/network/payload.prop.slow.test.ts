@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { pack } from '../index.ts';
 
@@ -46,8 +46,8 @@ function partsOf(value: unknown): object[] {
 }
 
 describe('packing', () => {
-  test('copies a message faithfully and shares nothing with it', () => {
-    fc.assert(
+  test('copies a message faithfully and shares nothing with it', async () => {
+    await fc.assert(
       fc.property(anyMessage, (message) => {
         const { value } = pack(message);
         expect(canonical(value)).toBe(canonical(message));
@@ -58,8 +58,8 @@ describe('packing', () => {
     );
   });
 
-  test('gives equal hashes to equal messages, and different hashes to different ones', () => {
-    fc.assert(
+  test('gives equal hashes to equal messages, and different hashes to different ones', async () => {
+    await fc.assert(
       fc.property(anyMessage, anyMessage, (a, b) => {
         expect(pack(a).hash).toBe(pack(structuredClone(a)).hash);
         expect(pack(a).bytes).toBe(pack(structuredClone(a)).bytes);

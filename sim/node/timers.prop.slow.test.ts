@@ -1,5 +1,5 @@
 /** Checks that no timer is lost, early or out of order under pauses, slowness and clock faults. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World, type FaultAction } from '../index.ts';
@@ -79,7 +79,7 @@ async function fire(
 test('each timer that is not cancelled fires once, in order, and not early', async () => {
   let late = 0;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(anyTimer, { minLength: 1, maxLength: 20 }),
       anyFaults,
       fc.constantFrom('fifo' as const, 'random' as const),
@@ -106,7 +106,7 @@ test('each timer that is not cancelled fires once, in order, and not early', asy
 
 test('without faults, each timer fires exactly on time', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(anyTimer, { maxLength: 30 }), async (timers) => {
+    fc.property(fc.array(anyTimer, { maxLength: 30 }), async (timers) => {
       const { fired } = await fire(timers, [], 'fifo');
       for (const { due, at } of fired) expect(at).toBe(due);
     }),

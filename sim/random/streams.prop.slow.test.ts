@@ -1,5 +1,5 @@
 /** Checks that removing a node or a fault from a run does not change any other random draws. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { Streams, Trace, World, type FaultAction } from '../index.ts';
@@ -81,7 +81,7 @@ const anyProfile = fc.constantFrom('lab-reliable', 'lab-unreliable', 'lab-long-r
 describe('the fate of a message', () => {
   test('does not depend on other nodes, nor on faults that do not touch it', async () => {
     await fc.assert(
-      fc.asyncProperty(anyCast, anyCast, anyProfile, async (one, other, profile) => {
+      fc.property(anyCast, anyCast, anyProfile, async (one, other, profile) => {
         const before = await messagesOf(one, profile);
         const after = await messagesOf(other, profile);
         let compared = 0;
@@ -123,8 +123,8 @@ describe('the fate of a message', () => {
 });
 
 describe('a stream', () => {
-  test('depends on its name and the seed alone', () => {
-    fc.assert(
+  test('depends on its name and the seed alone', async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.uniqueArray(fc.string(), { minLength: 2 }), (seed, names) => {
         const draws = (order: string[]): Map<string, number[]> => {
           const streams = new Streams(seed);

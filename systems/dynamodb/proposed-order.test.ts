@@ -31,8 +31,8 @@ function ordersOf(ids: readonly number[]): number[][] {
   return [[], ...ids.flatMap(startingWith)];
 }
 
-test('no order proves an illegal history, and an order of the writes proves a legal one', () => {
-  const verdicts = fc.sample(histories, { seed: 1, numRuns: 300 }).map((history) => {
+test('no order proves an illegal history, and an order of the writes proves a legal one', async () => {
+  const verdicts = (await fc.sample(histories, { seed: 1, numRuns: 300 })).map((history) => {
     const finding = linearizable(bankModel).judge({ history } as unknown as FinishedRun, {});
     const isLegal = finding === undefined;
     const writes = history.filter(

@@ -5,7 +5,7 @@ import { ClusterFailed, faultsFor, withCluster } from '../testing/labs.ts';
 import { median, cpuNs } from './measure.ts';
 import type { Table } from './table.ts';
 
-const inputs = fc.sample(fc.tuple(fc.nat(), faultsFor('kvraft'), fc.string()), {
+const inputs = await fc.sample(fc.tuple(fc.nat(), faultsFor('kvraft'), fc.string()), {
   seed: 1,
   numRuns: 100,
 });

@@ -13,7 +13,7 @@ const ROUNDS = 8;
 
 /** Returns true if a run fails, and undefined if `withCluster` cannot plant the bug. */
 async function finds(lab: keyof typeof BODIES, bug: string): Promise<boolean | undefined> {
-  const inputs = fc.sample(fc.tuple(fc.nat(), faultsFor(lab)), { seed: 1, numRuns: RUNS });
+  const inputs = await fc.sample(fc.tuple(fc.nat(), faultsFor(lab)), { seed: 1, numRuns: RUNS });
   try {
     for (const [seed, faults] of inputs) await BODIES[lab]({ seed, faults, bug }, ROUNDS);
     return false;

@@ -1,5 +1,5 @@
 /** Tests the three stages together, with the real packs and a host that only pretends to run. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { packs } from '../../scenarios/index.ts';
 import { componentsOf } from '../../framework/definitions/define/lab-component.ts';
@@ -111,7 +111,7 @@ test('a component never changes the points of another that does not use it', asy
   ).tests;
 
   await fc.assert(
-    fc.asyncProperty(solutions, fc.constantFrom(...NAMES), state, async (before, changed, to) => {
+    fc.property(solutions, fc.constantFrom(...NAMES), state, async (before, changed, to) => {
       const users = usersOf(changed);
       const pointsIn = async (solution: Solution): Promise<string[]> =>
         (await unitsOf(solution))

@@ -19,7 +19,7 @@ export function resolve(specifier, context, next) {
   return next(isPath ? pathToFileURL(specifier).href : specifier, context);
 }
 
-/** The load hook. It is synchronous, so that it suits both ways of registering it. */
+/** The load hook, which compiles TypeScript. */
 export function load(url, context, next) {
   if (!url.endsWith('.ts')) return next(url, context);
   const text = readFileSync(fileURLToPath(url), 'utf8');

@@ -1,9 +1,6 @@
 // Registers the hooks of native-loader.mjs in the current thread.
 
-import module from 'node:module';
+import { registerHooks } from 'node:module';
+import { load, resolve } from './native-loader.mjs';
 
-// Node.js 26 deprecates `register`. Earlier versions lack `registerHooks`, or have an immature one.
-if (Number.parseInt(process.versions.node, 10) >= 26) {
-  const { load, resolve } = await import('./native-loader.mjs');
-  module.registerHooks({ load, resolve });
-} else module.register('./native-loader.mjs', import.meta.url);
+registerHooks({ load, resolve });

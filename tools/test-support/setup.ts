@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** The default number of cases per property test. */
 const numRuns = { fast: 50, deep: 2000 };
@@ -15,6 +15,6 @@ else {
 process.env['FAULTLAB_REPEAT'] = '0';
 // Shrinking would add seconds to each failing command. The tests of that step turn it on.
 process.env['FAULTLAB_NO_SHRINK'] = '1';
-// With this variable, Node 20 parses all its certificates at startup, which takes 0.25 s in every
-// child process. No test makes a TLS connection from Node.
+// With this variable, Node.js loads certificates at the start of every child
+// process. No test makes a TLS connection from Node.
 delete process.env['NODE_EXTRA_CA_CERTS'];

@@ -18,15 +18,16 @@ import {
   runScenario,
 } from './index.ts';
 import { thinned } from './thinned.ts';
+import { checkProperty } from '../test-support/check-property.ts';
 
 const registry = new Registry(packs);
 const names = registry.scenarios.map(({ name }) => name);
 const nodes = ['server', 'c0', 'c1'];
 
 /** Returns the failing values on the way to the smallest counterexample, which comes last. */
-function shrinkTo<T>(arbitrary: fc.Arbitrary<T>, holds: (value: T) => boolean): T[] {
+async function shrinkTo<T>(arbitrary: fc.Arbitrary<T>, holds: (value: T) => boolean): Promise<T[]> {
   const failed: T[] = [];
-  fc.check(
+  await checkProperty(
     fc.property(arbitrary, (value) => {
       if (!holds(value)) return true;
       failed.push(value);
@@ -40,8 +41,8 @@ function shrinkTo<T>(arbitrary: fc.Arbitrary<T>, holds: (value: T) => boolean): 
 describe('fault actions', () => {
   const actions = faultActions({ nodes, untilMs: 900 });
 
-  test('end in time, have unique IDs, and are valid in a plan', () => {
-    fc.assert(
+  test('end in time, have unique IDs, and are valid in a plan', async () => {
+    await fc.assert(
       fc.property(actions, (list) => {
         expect(parseFaults(JSON.stringify(list), 'faults.json')).toEqual(list);
         expect(new Set(list.map(({ id }) => id)).size).toBe(list.length);
@@ -63,27 +64,31 @@ describe('fault actions', () => {
       run: (t) => t.sleep(1000),
     });
     await fc.assert(
-      fc.asyncProperty(plans(world, { faults: actions }), async (plan) => {
+      fc.property(plans(world, { faults: actions }), async (plan) => {
         expect((await runScenario(world, plan)).result.verdict).toBe('pass');
       }),
     );
   });
 
-  test('cover all default kinds and all nodes, unless restricted', () => {
-    const kindsOf = (all: fc.Arbitrary<FaultAction[]>): Set<string> =>
-      new Set(fc.sample(all, { seed: 1, numRuns: 500 }).flatMap((list) => list.map((a) => a.kind)));
+  test('cover all default kinds and all nodes, unless restricted', async () => {
+    const kindsOf = async (all: fc.Arbitrary<FaultAction[]>): Promise<Set<string>> =>
+      new Set(
+        (await fc.sample(all, { seed: 1, numRuns: 500 })).flatMap((list) =>
+          list.map((a) => a.kind),
+        ),
+      );
     const only = faultActions({ nodes, untilMs: 9, kinds: ['crash'], only: { crash: ['c1'] } });
-    const hit = fc.sample(only, { seed: 1, numRuns: 100 }).flat();
+    const hit = (await fc.sample(only, { seed: 1, numRuns: 100 })).flat();
 
-    expect(kindsOf(actions)).toEqual(new Set(bearableKinds));
-    expect(kindsOf(only)).toEqual(new Set(['crash']));
+    expect(await kindsOf(actions)).toEqual(new Set(bearableKinds));
+    expect(await kindsOf(only)).toEqual(new Set(['crash']));
     expect(new Set(hit.map((action) => action.kind === 'crash' && action.node))).toEqual(
       new Set(['c1']),
     );
   });
 
-  test('shrink to the one that matters, as early and short as possible, with its ID', () => {
-    const tried = shrinkTo(actions, (list) => list.some(({ kind }) => kind === 'crash'));
+  test('shrink to the one that matters, as early and short as possible, with its ID', async () => {
+    const tried = await shrinkTo(actions, (list) => list.some(({ kind }) => kind === 'crash'));
     const first = new Map(tried[0]!.map((action) => [action.id, action.kind]));
 
     expect(tried[0]!.length).toBeGreaterThan(1);
@@ -116,8 +121,8 @@ const intent: fc.Arbitrary<Intent> = fc.record({
 });
 
 describe('client operations', () => {
-  test('shrink to the one operation that matters, and the client keeps its ID', () => {
-    const tried = shrinkTo(clientIntents(intent), ([, , c2]) =>
+  test('shrink to the one operation that matters, and the client keeps its ID', async () => {
+    const tried = await shrinkTo(clientIntents(intent), ([, , c2]) =>
       (c2?.intents ?? []).some(({ op }) => op === 'put'),
     );
     const idle = (id: string): object => ({ id, settings: {}, intents: [] });
@@ -130,8 +135,10 @@ describe('client operations', () => {
     ]);
   });
 
-  test('have the requested number of clients', () => {
-    const some = fc.sample(clientIntents(intent, { clients: 5, intents: 40 }), 200);
+  test('have the requested number of clients', async () => {
+    const some = await fc.sample(clientIntents(intent, { clients: 5, intents: 40 }), {
+      numRuns: 200,
+    });
     const counts = some.flat().map(({ intents }) => intents.length);
 
     expect(some.every((clients) => clients.length === 5)).toBe(true);
@@ -143,8 +150,8 @@ describe('client operations', () => {
 describe('plans', () => {
   const kv = registry.scenario('kv/chaos');
 
-  test('with no options are complete plans that the scenario could draw', () => {
-    fc.assert(
+  test('with no options are complete plans that the scenario could draw', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(...names).chain((name) => plans(registry.scenario(name))),
         (plan) => {
@@ -155,11 +162,11 @@ describe('plans', () => {
     );
   });
 
-  test('shrink drawn parts to the cause, remove network randomness and keep the seed', () => {
+  test('shrink drawn parts to the cause, remove network randomness and keep the seed', async () => {
     const isLate = (plan: Plan): boolean =>
       plan.faults.some(({ kind }) => kind === 'delay') &&
       plan.clients.some(({ id, intents }) => id === 'c3' && intents.some(({ op }) => op === 'put'));
-    const tried = shrinkTo(plans(kv), isLate);
+    const tried = await shrinkTo(plans(kv), isLate);
     const [first, last] = [tried[0]!, tried.at(-1)!];
 
     expect(last).toMatchObject({
@@ -172,18 +179,18 @@ describe('plans', () => {
     expect([first.streamSeed, last.streamSeed]).toEqual([first.seed, '1']);
   });
 
-  test('keep a client that a fault names, and drop the idle ones', () => {
+  test('keep a client that a fault names, and drop the idle ones', async () => {
     const faults = faultActions({ nodes: ['c1'], kinds: ['crash'], untilMs: 100 });
     const clients = clientIntents(intent);
     const all = plans(kv, { faults: faults.filter((list) => list.length > 0), clients });
 
-    expect(shrinkTo(all, () => true).at(-1)?.clients).toEqual([
+    expect((await shrinkTo(all, () => true)).at(-1)?.clients).toEqual([
       { id: 'c1', settings: {}, intents: [] },
     ]);
-    expect(shrinkTo(plans(kv, { clients }), () => true).at(-1)?.clients).toEqual([]);
+    expect((await shrinkTo(plans(kv, { clients }), () => true)).at(-1)?.clients).toEqual([]);
   });
 
-  test('take params, profile, ties and stream seed from their arbitraries', () => {
+  test('take params, profile, ties and stream seed from their arbitraries', async () => {
     const chosen = { params: { clients: 2 }, profile: 'lan', ties: 'random', streamSeed: 's' };
     const all = plans(kv, {
       params: fc.constant(chosen.params),
@@ -191,17 +198,17 @@ describe('plans', () => {
       ties: fc.constant('random'),
       streamSeed: fc.constant('s'),
     });
-    for (const plan of fc.sample(all, 20)) {
+    for (const plan of await fc.sample(all, { numRuns: 20 })) {
       expect(plan).toMatchObject(chosen);
       expect(plan.clients).toHaveLength(2);
     }
   });
 });
 
-describe('params', () => {
-  test.each(names)('of %s fit its schema', (name) => {
+describe('params', async () => {
+  test.each(names)('of %s fit its schema', async (name) => {
     const scenario = registry.scenario(name);
-    fc.assert(
+    await fc.assert(
       fc.property(paramsOf(scenario), (params) => {
         expect(parseParams(scenario, params)).toEqual(params);
       }),
@@ -221,7 +228,7 @@ describe('params', () => {
     setup() {},
   });
   const defaults = { count: 8, isFast: true, mode: 'b', balance: -3, label: 'x' };
-  const sample = fc.sample(paramsOf(scenario), { seed: 1, numRuns: 2000 });
+  const sample = await fc.sample(paramsOf(scenario), { seed: 1, numRuns: 2000 });
   const valuesOf = (name: string): unknown[] => [...new Set(sample.map((p) => p[name]))];
 
   test('range from the minimum to twice the default, and flags and enums take every value', () => {
@@ -233,13 +240,16 @@ describe('params', () => {
     expect(valuesOf('label')).toEqual(['x']);
   });
 
-  test('shrink to the defaults, except for the one that matters', () => {
-    const smallest = (holds: (params: JsonObject) => boolean): JsonObject | undefined =>
-      shrinkTo(paramsOf(scenario), holds).at(-1);
+  test('shrink to the defaults, except for the one that matters', async () => {
+    const smallest = async (holds: (params: JsonObject) => boolean): Promise<unknown> =>
+      (await shrinkTo(paramsOf(scenario), holds)).at(-1);
 
-    expect(smallest(() => true)).toEqual(defaults);
-    expect(smallest(({ count }) => Number(count) < 5)).toEqual({ ...defaults, count: 4 });
-    expect(smallest(({ isFast }) => isFast === false)).toEqual({ ...defaults, isFast: false });
+    expect(await smallest(() => true)).toEqual(defaults);
+    expect(await smallest(({ count }) => Number(count) < 5)).toEqual({ ...defaults, count: 4 });
+    expect(await smallest(({ isFast }) => isFast === false)).toEqual({
+      ...defaults,
+      isFast: false,
+    });
   });
 
   test.each([
@@ -254,37 +264,39 @@ describe('params', () => {
         .default(3),
       3,
     ],
-  ])('fit %s, and still vary', (_, n, count) => {
+  ])('fit %s, and still vary', async (_, n, count) => {
     const params = z.object({ n });
     const own = defineScenario({ name: 'n', description: 'a count', params, setup() {} });
-    const values = fc.sample(paramsOf(own), { seed: 1, numRuns: 200 });
+    const values = await fc.sample(paramsOf(own), { seed: 1, numRuns: 200 });
     expect(values.filter((one) => !params.safeParse(one).success)).toEqual([]);
     expect(new Set(values.map((one) => one['n'])).size).toBe(count);
   });
 
-  test('fit a refinement of several fields', () => {
+  test('fit a refinement of several fields', async () => {
     const params = z
       .object({ quorum: z.int().default(2), servers: z.int().default(3) })
       .refine(({ quorum, servers }) => quorum <= servers);
     const own = defineScenario({ name: 'n', description: 'a quorum', params, setup() {} });
-    const values = fc.sample(paramsOf(own), { seed: 1, numRuns: 200 });
+    const values = await fc.sample(paramsOf(own), { seed: 1, numRuns: 200 });
     expect(values.filter((one) => !params.safeParse(one).success)).toEqual([]);
   });
 
-  test('reject unknown names, and vary only the named ones', () => {
+  test('reject unknown names, and vary only the named ones', async () => {
     expect(() => paramsOf(scenario, ['cuont'])).toThrow(
       /no parameter "cuont"; its parameters are: count, /,
     );
-    expect(Object.keys(fc.sample(paramsOf(scenario, ['mode']), 1)[0]!)).toEqual(['mode']);
+    expect(
+      Object.keys((await fc.sample(paramsOf(scenario, ['mode']), { numRuns: 1 }))[0]!),
+    ).toEqual(['mode']);
   });
 });
 
-test('a thinned list shrinks to exactly the items that matter, in their order', () => {
+test('a thinned list shrinks to exactly the items that matter, in their order', async () => {
   const items = Array.from({ length: 40 }, (_, i) => i);
-  fc.assert(
-    fc.property(fc.subarray(items), (needed) => {
+  await fc.assert(
+    fc.property(fc.subarray(items), async (needed) => {
       const holds = (list: readonly number[]): boolean => needed.every((n) => list.includes(n));
-      const tried = shrinkTo(thinned(items), holds);
+      const tried = await shrinkTo(thinned(items), holds);
 
       expect(tried[0]).toEqual(items);
       expect(tried.at(-1)).toEqual(needed);

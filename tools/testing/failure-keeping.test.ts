@@ -4,6 +4,7 @@ import type { Plan } from '../../framework/definitions/define/plan.ts';
 import { defineScenario } from '../../framework/definitions/define/scenario.ts';
 import { plans } from './plans.ts';
 import { runScenario } from './run-scenario.ts';
+import { checkProperty } from '../test-support/check-property.ts';
 
 const scenario = defineScenario({
   name: 'two-failures',
@@ -19,8 +20,8 @@ const scenario = defineScenario({
 });
 
 const check = (options: fc.Parameters<[Plan]>): Promise<fc.RunDetails<[Plan]>> =>
-  fc.check(
-    fc.asyncProperty(
+  checkProperty(
+    fc.property(
       plans(scenario),
       async (plan) => (await runScenario(scenario, plan)).result.verdict === 'pass',
     ),

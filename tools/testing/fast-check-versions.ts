@@ -6,12 +6,12 @@ export type Shrinks<T> = ReturnType<fc.Arbitrary<T>['shrink']>;
 
 /** Wraps candidates in a `Stream` for fast-check 4. Version 5 uses the iterator itself. */
 export function toShrinks<T>(candidates: IterableIterator<fc.Value<T>>): Shrinks<T> {
-  const { stream } = fc as Partial<typeof fc>;
+  const { stream } = fc as { stream?: (values: typeof candidates) => Shrinks<T> };
   return stream?.(candidates) ?? (candidates as Shrinks<T>);
 }
 
-/** Generates one value. `fc.sample` returns a promise in version 5. */
+/** Generates one value. */
 export async function sampleOne<T>(arbitrary: fc.Arbitrary<T>, seed: number): Promise<T> {
-  const [value] = await Promise.resolve(fc.sample(fc.noBias(arbitrary), { seed, numRuns: 1 }));
+  const [value] = await fc.sample(fc.noBias(arbitrary), { seed, numRuns: 1 });
   return value!;
 }

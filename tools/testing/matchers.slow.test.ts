@@ -126,10 +126,10 @@ describe('toPass', () => {
 
 describe('in a property', () => {
   test("the error has fast-check's seed and path, the smallest plan, and its file", async () => {
-    const property = fc.asyncProperty(plans(lock), async (plan) => {
+    const property = fc.property(plans(lock), async (plan) => {
       expect(await runScenario(lock, plan, wrong)).toPass();
     });
-    const error = await Promise.resolve(fc.assert(property, { seed: 5 })).then(
+    const error = await Promise.resolve(await fc.assert(property, { seed: 5 })).then(
       () => undefined,
       (reason: unknown) => reason as Error,
     );

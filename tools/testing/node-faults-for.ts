@@ -79,7 +79,7 @@ const MAX_FAULTS = 12;
  * @param options `kinds` lists the kinds of fault to generate. Default: all.
  * @throws UsageError if the lab or a kind is unknown
  * @example
- * fc.asyncProperty(fc.nat(), faultsFor('kvraft'), (seed, faults) =>
+ * fc.property(fc.nat(), faultsFor('kvraft'), (seed, faults) =>
  *   withCluster('kvraft', { seed, faults }, body),
  * );
  */

@@ -22,7 +22,7 @@ test.each<[string, fc.Arbitrary<Intent>, string?]>([
 ])("%s passes with a test's own operations", async (name, intent, driver?: string) => {
   const scenario = await labScenario(name);
   const generated = plans(scenario, { clients: clientIntents(intent, { clients: 2 }) });
-  for (const plan of fc.sample(generated, { seed: 1, numRuns })) {
+  for (const plan of await fc.sample(generated, { seed: 1, numRuns })) {
     const busy = plan.clients.filter(({ intents }) => intents.length > 0);
     expect(busy.find(({ id }) => !['c0', 'c1'].includes(id))?.id).toBe(driver);
     expect((await runScenario(scenario, plan)).result.reason).toBeUndefined();

@@ -24,7 +24,7 @@ function node(cwd: string, ...args: string[]): { status: number | null; stdout: 
 
 test('faultlab/testing can be imported and generates plans', () => {
   const program = `
-    import fc from 'fast-check';
+    import * as fc from 'fast-check';
     import { packs, Registry } from 'faultlab/scenarios';
     import { overSeeds, plans } from 'faultlab/testing';
     const scenario = new Registry(packs).scenario('kv/chaos');

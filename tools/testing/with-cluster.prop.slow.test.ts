@@ -44,7 +44,7 @@ function testLab<Lab extends keyof LabClusters>(
 ): void {
   test(`${lab}: the reference passes any calls, and a replay of them has the same digest`, () =>
     fc.assert(
-      fc.asyncProperty(fc.nat(), faults, steps, async (seed, named, script) => {
+      fc.property(fc.nat(), faults, steps, async (seed, named, script) => {
         const options = { seed, ...named, time: '4s', repeat: true };
         const history = await withCluster<keyof LabClusters, unknown[]>(
           lab,

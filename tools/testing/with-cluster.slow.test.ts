@@ -4,6 +4,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { checkOperations, versionedKvModel } from '../../porcupine-ts/index.ts';
 import { ClusterFailed, loadImplementation, withCluster } from './labs.ts';
 import type { ClusterOptions, KvRaftCluster } from './labs.ts';
+import { checkProperty } from '../test-support/check-property.ts';
 
 /** Returns the error of a failure. Reading its message would save the run. */
 async function failureOf(run: Promise<unknown>): Promise<ClusterFailed> {
@@ -46,8 +47,8 @@ test('a report is built only when it is read, and only once', () => {
 });
 
 test('fc.pre skips a run', async () => {
-  const property = fc.asyncProperty(fc.boolean(), (is) => withCluster('kv', {}, () => fc.pre(is)));
-  const { failed, numSkips } = await fc.check(property, { seed: 1, numRuns: 5 });
+  const property = fc.property(fc.boolean(), (is) => withCluster('kv', {}, () => fc.pre(is)));
+  const { failed, numSkips } = await checkProperty(property, { seed: 1, numRuns: 5 });
   expect([failed, numSkips > 0]).toEqual([false, true]);
 });
 

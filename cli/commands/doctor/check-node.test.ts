@@ -2,11 +2,6 @@ import { expect, test } from 'vitest';
 import { nodeProblems } from './check-node.ts';
 
 test.each([
-  ['18.20.4', ['is too old']],
-  ['20.18.3', ['is too old']],
-  ['20.19.0', []],
-  ['22.11.0', ['Vitest cannot start']],
-  ['22.12.0', []],
   ['26.10.0', []],
   ['27.0.0', ['has not been tested']],
 ])('Node.js %s has the problems %j', (node, problems) => {
@@ -16,7 +11,7 @@ test.each([
 });
 
 test('a missing private function is named', () => {
-  expect(nodeProblems({ versions: { node: '24.0.0' } })).toEqual([
+  expect(nodeProblems({ versions: { node: '26.0.0' } })).toEqual([
     expect.stringContaining('has no process._tickCallback'),
   ]);
 });

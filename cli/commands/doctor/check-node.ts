@@ -1,5 +1,4 @@
-/** The oldest release of Node.js that Faultlab supports, and the newest that it is tested on. */
-const OLDEST = [20, 19] as const;
+/** The newest release of Node.js that Faultlab is tested on. */
 const NEWEST_MAJOR = 26;
 
 /** The members of `process` that are checked. */
@@ -11,14 +10,9 @@ export interface NodeRuntime {
 /** Returns a sentence for each reason why Faultlab may not work on a Node.js runtime. */
 export function nodeProblems(runtime: NodeRuntime = process): string[] {
   const { node } = runtime.versions;
-  const [major = 0, minor = 0] = node.split('.').map(Number);
-  const supported = `Use Node.js 22.12 to ${NEWEST_MAJOR}, or ${OLDEST.join('.')}.`;
+  const supported = `Use Node.js ${NEWEST_MAJOR}.`;
   const problems: string[] = [];
-  if (major < OLDEST[0] || (major === OLDEST[0] && minor < OLDEST[1])) {
-    problems.push(`Node.js ${node} is too old. ${supported}`);
-  } else if (major === 21 || (major === 22 && minor < 12)) {
-    problems.push(`Vite and Vitest cannot start on Node.js ${node}. ${supported}`);
-  } else if (major > NEWEST_MAJOR) {
+  if (Number.parseInt(node, 10) > NEWEST_MAJOR) {
     problems.push(`Faultlab has not been tested on Node.js ${node}. ${supported}`);
   }
   if (typeof runtime._tickCallback !== 'function') {

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import type { Job } from '../../../framework/harness/job/job.ts';
 import { execFileSync } from 'node:child_process';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,7 +9,6 @@ import { Registry } from '../../../framework/pack/registry.ts';
 import { VERSION } from '../../../framework/common/version.ts';
 import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { OUTPUT } from '../../../framework/report/store/node-output-folder.ts';
-import { availableCores } from '../../../framework/loader/workers/node-cores.ts';
 import { Fixture } from '../../../framework/loader/load/node-fixture.ts';
 import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
@@ -43,7 +43,7 @@ export async function doctorCommand({ json = false }: DoctorOptions): Promise<nu
     node: process.versions.node,
     nodeProblems: nodeProblems(),
     platform: `${process.platform} ${process.arch}`,
-    cores: availableCores(),
+    cores: availableParallelism(),
     unwritable: unwritable(),
     go: await checkGo(),
   };

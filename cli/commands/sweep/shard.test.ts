@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   rangeText,
@@ -8,9 +8,9 @@ import {
 import { UsageError } from '../../../framework/common/usage-error.ts';
 import { parseShard, seedsOfShard } from './shard.ts';
 
-test('the shards of a range cover it in order and have similar sizes', () => {
+test('the shards of a range cover it in order and have similar sizes', async () => {
   const seeds = fc.record({ first: fc.nat(1000), size: fc.integer({ min: 1, max: 200 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(seeds, fc.double({ min: 0, max: 1, noNaN: true }), ({ first, size }, share) => {
       const range = { prefix: 'p/', first, last: first + size - 1 };
       const count = 1 + Math.floor(share * (size - 1));

@@ -1,6 +1,6 @@
 module hashicorpadapter
 
-go 1.22
+go 1.27
 
 require (
 	github.com/hashicorp/go-hclog v1.6.2

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { HistoryLine } from './history.ts';
 import { latencyOf, operationName } from './latency.ts';
@@ -17,8 +17,8 @@ const history = fc.array(line, { maxLength: 60 }).map((drawn) =>
   }),
 );
 
-test('each percentile is the nearest-rank latency of the completed operations', () => {
-  fc.assert(
+test('each percentile is the nearest-rank latency of the completed operations', async () => {
+  await fc.assert(
     fc.property(history, (lines) => {
       const latency = latencyOf(lines);
       for (const op of ['get', 'put']) {

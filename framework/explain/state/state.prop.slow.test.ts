@@ -1,5 +1,5 @@
 import { transformSync } from 'esbuild';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compileFunction } from 'node:vm';
 import { expect, test } from 'vitest';
 import { Frame } from '../../loader/record/internal/frame.ts';
@@ -106,7 +106,7 @@ const statement = fc
 test('the state is always what the live objects hold, with the same aliases', async () => {
   const programs = fc.array(fc.array(statement, { maxLength: 4 }), { minLength: 4, maxLength: 10 });
   const names = ['a', '#b', 'list', 'map', 'set', 'alias', 'count'];
-  const property = fc.asyncProperty(programs, async (events) => {
+  const property = fc.property(programs, async (events) => {
     const live: string[][] = [];
     const source = `let alias = {}, count = 0;
       class Node { a = {}; #b = alias; list = []; map = new Map(); set = new Set();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decoded } from '../../common/decoded.ts';
 import { differences, isEqual, type Difference } from './differences.ts';
@@ -19,14 +19,14 @@ function partAt(whole: unknown, path: Difference['path']): unknown {
   );
 }
 
-test('each difference quotes parts that the two values have', () => {
+test('each difference quotes parts that the two values have', async () => {
   const key = fc.constantFrom('a', 'b', 'constructor', 'toString', '__proto__', 'a.b');
   const record = <T>(item: fc.Arbitrary<T>): fc.Arbitrary<Record<string, T>> =>
     fc.array(fc.tuple(key, item), { minLength: 1, maxLength: 3 }).map(Object.fromEntries);
   const leaf = fc.constantFrom<unknown>(0, 1, 'x', null, true);
   const value = record(fc.oneof(leaf, record(leaf)));
 
-  fc.assert(
+  await fc.assert(
     fc.property(value, value, (before, after) => {
       const found = differences(before, after, []);
 

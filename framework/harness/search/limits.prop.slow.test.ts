@@ -183,7 +183,7 @@ test('the search, shrinking and nearby plans stay within autoFaults', MANY_RUNS,
     const expected = { verdict: 'violation', signature: 'another failure' } as const;
     await searchNearby({ plan: shrunk.plan, expected, limits, count: 12, run: checked });
   };
-  const property = fc.asyncProperty(settings, fc.nat(), fc.constantFrom(3, 8, 20), holds);
+  const property = fc.property(settings, fc.nat(), fc.constantFrom(3, 8, 20), holds);
   const off = { crash: false, pause: false, partition: false, loss: false, duplicate: false };
   const examples = [1, 2].flatMap((seed): Parameters<typeof holds>[] => [
     [{ ...off, clock: true, delay: true, maxMs: 30 }, seed, 99],

@@ -19,7 +19,7 @@ import { extentOf, ROUND_PARTS, startRound } from './search.ts';
 
 const PROGRAMS_PER_WEAKNESS = process.env['FAULTLAB_DEEP'] === '1' ? Infinity : 2;
 
-const generated = [...fc.sample(twinSpecs, { seed: 1, numRuns: 1000 }).entries()];
+const generated = [...(await fc.sample(twinSpecs, { seed: 1, numRuns: 1000 })).entries()];
 const programs = [
   ...groupBy(generated, ([, { weakness }]) => JSON.stringify(weakness)).values(),
 ].flatMap((same) => same.slice(0, PROGRAMS_PER_WEAKNESS));

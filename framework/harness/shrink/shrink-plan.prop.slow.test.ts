@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { PlanError, type FaultAction, type MessageOverride } from '../../../sim/index.ts';
 import type { ClientPlan, Plan } from '../../definitions/define/plan.ts';
@@ -91,7 +91,7 @@ const shrunk = async (plan: Plan, run: RunPlan, limits?: ShrinkLimits): Promise<
 describe('the shrinker', () => {
   test('keeps only the cause, with its original IDs', async () => {
     await fc.assert(
-      fc.asyncProperty(plans, fc.nat(), async (plan, pick) => {
+      fc.property(plans, fc.nat(), async (plan, pick) => {
         const cause = causeIn(plan, pick);
         const { plan: small, before, after, isMinimal } = await shrunk(plan, runBy(cause));
 
@@ -119,7 +119,7 @@ describe('the shrinker', () => {
 
   test('gives the same plan after the same runs every time, and runs none twice', async () => {
     await fc.assert(
-      fc.asyncProperty(plans, fc.nat(), async (plan, pick) => {
+      fc.property(plans, fc.nat(), async (plan, pick) => {
         const log: string[] = [];
         const again: string[] = [];
         const first = await shrunk(plan, runBy(causeIn(plan, pick), log));
@@ -136,36 +136,31 @@ describe('the shrinker', () => {
 
   test('respects the run limit and still returns a failing plan', async () => {
     await fc.assert(
-      fc.asyncProperty(
-        plans,
-        fc.nat(),
-        fc.integer({ min: 1, max: 60 }),
-        async (plan, pick, max) => {
-          const cause = causeIn(plan, pick);
-          const log: string[] = [];
-          const {
-            plan: small,
-            runs,
-            isMinimal,
-          } = await shrunk(plan, runBy(cause, log), {
-            maxRuns: max,
-          });
-          const all = await shrunk(plan, runBy(cause));
+      fc.property(plans, fc.nat(), fc.integer({ min: 1, max: 60 }), async (plan, pick, max) => {
+        const cause = causeIn(plan, pick);
+        const log: string[] = [];
+        const {
+          plan: small,
+          runs,
+          isMinimal,
+        } = await shrunk(plan, runBy(cause, log), {
+          maxRuns: max,
+        });
+        const all = await shrunk(plan, runBy(cause));
 
-          expect(log.length).toBeLessThanOrEqual(max);
-          expect(runs).toBe(log.length);
-          expect(cause(small)).toBe('it broke');
-          expect(isMinimal).toBe(all.runs <= max);
-          if (isMinimal) expect(small).toEqual(all.plan);
-        },
-      ),
+        expect(log.length).toBeLessThanOrEqual(max);
+        expect(runs).toBe(log.length);
+        expect(cause(small)).toBe('it broke');
+        expect(isMinimal).toBe(all.runs <= max);
+        if (isMinimal) expect(small).toEqual(all.plan);
+      }),
       { numRuns: 200 },
     );
   });
 
   test('stops on request with the smallest plan so far', async () => {
     await fc.assert(
-      fc.asyncProperty(plans, fc.nat(), fc.nat(30), async (plan, pick, after) => {
+      fc.property(plans, fc.nat(), fc.nat(30), async (plan, pick, after) => {
         const cause = causeIn(plan, pick);
         const log: string[] = [];
         const isStopped = (): boolean => log.length > after;
@@ -179,10 +174,10 @@ describe('the shrinker', () => {
   });
 });
 
-const [example] = fc.sample(
+const [example] = (await fc.sample(
   plans.filter(({ profile, faults }) => profile === 'lab-unreliable' && faults.length > 3),
   { numRuns: 1, seed: 7 },
-) as [Plan];
+)) as [Plan];
 
 describe('shrinking network randomness', () => {
   const isNoisy = ({ profile }: Plan): boolean => !profile.endsWith('steady');
@@ -319,8 +314,8 @@ describe('a plan', () => {
   });
 });
 
-describe('a failure that depends on the size of the plan', () => {
-  const [anyPlan] = fc.sample(plans, { numRuns: 1, seed: 1 });
+describe('a failure that depends on the size of the plan', async () => {
+  const [anyPlan] = await fc.sample(plans, { numRuns: 1, seed: 1 });
   const planOf = (operations: number): Plan => {
     const intents = Array.from({ length: operations }, () => ({ op: 'get', thinkMs: 9 }));
     return { ...anyPlan!, faults: [], clients: [{ id: 'c0', settings: {}, intents }] };
@@ -356,8 +351,8 @@ describe('a failure that depends on the size of the plan', () => {
   });
 });
 
-describe('a failure that shrinks a little in each round', () => {
-  const [anyPlan] = fc.sample(plans, { numRuns: 1, seed: 1 });
+describe('a failure that shrinks a little in each round', async () => {
+  const [anyPlan] = await fc.sample(plans, { numRuns: 1, seed: 1 });
   const faults = [crash('a', 100, 101), crash('b', 100, 101)];
   const plan: Plan = {
     ...anyPlan!,

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Distribution } from './distribution.ts';
 import { median } from './summary.ts';
 
-test('a distribution gives the same statistics as a list of its values', () => {
-  fc.assert(
+test('a distribution gives the same statistics as a list of its values', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: -3, max: 9 })), fc.nat(4), (values, zeros) => {
       const distribution = new Distribution();
       for (const value of values) distribution.add(value);

@@ -1,17 +1,17 @@
 import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { inputSize, readInput } from './node-input.ts';
 import { scratchFolder } from '../../../tools/test-support/scratch-folder.ts';
 
 const folder = scratchFolder('faultlab-input-');
 
-test('adjacent ranges of a file return each line exactly once', () => {
+test('adjacent ranges of a file return each line exactly once', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'ß', '😀', '\n', ' '), maxLength: 60 });
   const cuts = fc.uniqueArray(fc.integer({ min: 1, max: 120 }), { maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(text, cuts, (content, places) => {
       const file = join(folder, 'text');
       writeFileSync(file, content);

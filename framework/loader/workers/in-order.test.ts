@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { inOrder } from './in-order.ts';
 
@@ -15,7 +15,7 @@ async function all<T>(results: AsyncIterable<T>): Promise<T[]> {
 
 test('results come in the order of the items, whatever the timing', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.nat(20), { maxLength: 30 }),
       fc.integer({ min: 1, max: 5 }),
       async (items, workers) => {

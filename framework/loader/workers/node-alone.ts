@@ -30,5 +30,5 @@ async function handleRequest({ catalogue, spec, job }: AloneOrder): Promise<Alon
 }
 
 process.once('message', (order: AloneOrder) => {
-  void handleRequest(order).then((answer) => process.send?.(answer, () => process.disconnect()));
+  void handleRequest(order).then((answer) => process.send?.(answer, () => process.disconnect?.()));
 });

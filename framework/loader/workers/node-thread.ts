@@ -113,7 +113,7 @@ export class Thread {
     this.worker.on('message', (message: Answer | InputsNotice) =>
       message.kind === 'inputs' ? reportInputs(message.paths) : this.onMessage(message),
     );
-    this.worker.on('error', (error) => this.onError(error));
+    this.worker.on('error', (error: Error) => this.onError(error));
     this.worker.on('exit', (code) => this.onExit(code));
   }
 

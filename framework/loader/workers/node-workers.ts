@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { startBundleLog } from '../../nodejs/load/bundle-log.ts';
 import { overridesOf } from '../../harness/experiment/identity.ts';
@@ -7,7 +8,6 @@ import { Chunks } from './internal/chunks.ts';
 import { inOrder } from './in-order.ts';
 import type { Job, JobReport, Killed, FixtureInfo, FixtureSpec } from '../../harness/job/job.ts';
 import { killedRun, type LastSeen } from './killed-run.ts';
-import { availableCores } from './node-cores.ts';
 import { rampUp } from './node-ramp.ts';
 import { keepIdle, takeIdle } from './node-idle-threads.ts';
 import type { Limits } from './node-limits.ts';
@@ -111,7 +111,7 @@ export class Workers {
     this.options = options;
     const { count = 1 } = options;
     this.threads = Array.from(
-      { length: count === 'auto' ? availableCores() : count },
+      { length: count === 'auto' ? availableParallelism() : count },
       () => undefined,
     );
     this.isClosed = options.signal.aborted;

@@ -9,7 +9,14 @@ import { random } from '../runtime/random.ts';
 import { currentProcess } from '../runtime/current.ts';
 import { EPOCH_MS, now } from '../runtime/date.ts';
 import { outputs } from '../runtime/stdio.ts';
-import { abortError, allowType, codedError, requireType, validInteger } from '../runtime/errors.ts';
+import {
+  abortError,
+  allowType,
+  codedError,
+  requireType,
+  validInteger,
+  valueError,
+} from '../runtime/errors.ts';
 import {
   bitsOf,
   bytesOf,
@@ -245,16 +252,11 @@ function rm(path: unknown, options: Options = {}): Work<void> {
 }
 
 function rmdir(path: unknown, options?: Options): Work<void> {
-  if (options?.recursive === true) {
-    const message =
-      'In future versions of Node.js, fs.rmdir(path, { recursive: true }) will be removed. ' +
-      'Use fs.rm(path, { recursive: true }) instead';
-    warnOnce(message, 'DEP0147');
-  }
+  if (options?.recursive !== undefined)
+    throw valueError('options.recursive', options.recursive, 'is no longer supported');
   return onPath('rmdir', path, (resolved) => {
     if (fileSystem().require(resolved) === 'file') throw new FileSystemError('ENOTDIR');
-    if (options?.recursive === true) removeTree(resolved);
-    else fileSystem().remove(resolved);
+    fileSystem().remove(resolved);
   });
 }
 
@@ -293,13 +295,7 @@ function ftruncate(fd: unknown, length?: unknown): Work<void> {
 
 function truncate(path: unknown, length?: unknown): Work<void> {
   const size = lengthOf(length);
-  if (typeof path === 'number') {
-    const message =
-      'Using fs.truncate with a file descriptor is deprecated. ' +
-      'Please use fs.ftruncate with a file descriptor instead.';
-    warnOnce(message, 'DEP0081');
-  }
-  return withDescriptor(path, { flag: 'r+' }, (fd) => ftruncate(fd, size)());
+  return withDescriptor(nameOf(path), { flag: 'r+' }, (fd) => ftruncate(fd, size)());
 }
 
 /** Validates the arguments of a change of attributes, and returns the new attributes. */

@@ -73,8 +73,8 @@ addHostHook(host.File.prototype, 'lastModified', function (this: object) {
   return modifiedTimes.get(this);
 });
 
-/** Since Node.js 24, the host's stream of a blob waits for the host's event loop between chunks. */
-function streamOf(this: host.Blob): ReadableStream<Uint8Array> {
+/** The host's stream of a blob waits for the host's event loop between chunks. */
+function streamOf(this: host.Blob): ReadableStream<Uint8Array<ArrayBuffer>> {
   const pull = async (controller: ReadableByteStreamController): Promise<void> => {
     if (this.size > 0) controller.enqueue(new Uint8Array(await this.arrayBuffer()));
     controller.close();

@@ -12,13 +12,9 @@ export const path: Record<string, unknown> = {
 };
 path['posix'] = path;
 
-/** Calls a conversion of the host's with POSIX rules. Node.js 20 has no type for that option. */
-const asPosix = (convert: (file: never) => unknown, file: string | URL): unknown =>
-  Reflect.apply(convert, hostUrl, [file, { windows: false }]);
-
 export const url: object = {
   ...hostUrl,
   pathToFileURL: (file: string) =>
-    asPosix(hostUrl.pathToFileURL, resolve(file) + (file.endsWith('/') ? '/' : '')),
-  fileURLToPath: (file: string | URL) => asPosix(hostUrl.fileURLToPath, file),
+    hostUrl.pathToFileURL(resolve(file) + (file.endsWith('/') ? '/' : ''), { windows: false }),
+  fileURLToPath: (file: string | URL) => hostUrl.fileURLToPath(file, { windows: false }),
 };

@@ -14,7 +14,7 @@ import type { SimulatedProcess } from '../runtime/simulated-process.ts';
 type TimerCallback = (...args: unknown[]) => void;
 
 /** Node.js replaces a longer delay with 1 ms. */
-export const MAX_DELAY_MS: number = 2 ** 31 - 1;
+const MAX_DELAY_MS = 2 ** 31 - 1;
 /** The duration of one turn of the event loop. It lets time pass while code polls in a loop. */
 const IMMEDIATE_MS = 0.01;
 
@@ -113,13 +113,12 @@ class Immediate extends Timeout {
   }
 }
 
-/** Emits Node's warning for a delay above the maximum. `effect` is the warning's second line. */
-export function warnOfOverflow(ms: number, effect: string): void {
-  const text = `${ms} does not fit into a 32-bit signed integer.\n${effect}`;
+/** Emits Node's warning for a delay above the maximum. */
+function warnOfOverflow(ms: number): void {
+  const text = `${ms} does not fit into a 32-bit signed integer.\nTimeout duration was set to 1.`;
   process.emitWarning(Object.assign(new Error(text), { name: 'TimeoutOverflowWarning' }));
 }
 
-const WARNS_OF_BAD_DELAYS = parseInt(process.versions.node) > 22;
 const badDelayWarnings = perProcess(() => new Set<string>());
 
 /** Emits Node's warning for a delay that is negative or NaN, once per process. */
@@ -128,7 +127,7 @@ function warnOfBadDelay(ms: number): void {
     ms < 0
       ? ['TimeoutNegativeWarning', 'a negative number']
       : ['TimeoutNaNWarning', 'not a number'];
-  if (!WARNS_OF_BAD_DELAYS || badDelayWarnings().has(name)) return;
+  if (badDelayWarnings().has(name)) return;
   badDelayWarnings().add(name);
   const text = `${ms} is ${problem}.\nTimeout duration was set to 1.`;
   process.emitWarning(Object.assign(new Error(text), { name }));
@@ -137,7 +136,7 @@ function warnOfBadDelay(ms: number): void {
 function delayOf(ms: unknown = 1): number {
   const number = Number(ms);
   if (!(number >= 0)) warnOfBadDelay(number);
-  if (number > MAX_DELAY_MS) warnOfOverflow(number, 'Timeout duration was set to 1.');
+  if (number > MAX_DELAY_MS) warnOfOverflow(number);
   return number >= 1 && number <= MAX_DELAY_MS ? Math.trunc(number) : 1;
 }
 

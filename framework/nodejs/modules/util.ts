@@ -3,16 +3,13 @@ import host from 'node:util';
 import { getCallSites } from '../runtime/stack-traces.ts';
 import { currentProcess } from '../runtime/current.ts';
 import { simulateModule } from '../runtime/unsupported.ts';
-import { now } from '../runtime/date.ts';
-import { stdout } from '../runtime/stdio.ts';
 
 const PURE = (
   'callbackify promisify inherits format formatWithOptions inspect types diff parseEnv aborted ' +
   'getSystemErrorMap getSystemErrorName getSystemErrorMessage convertProcessSignalToExitCode ' +
   'transferableAbortSignal transferableAbortController ' +
   'stripVTControlCharacters toUSVString TextDecoder TextEncoder MIMEType MIMEParams ' +
-  'markPromiseAsHandled isDeepStrictEqual isArray isBoolean isBuffer isNull isNullOrUndefined ' +
-  'isNumber isString isSymbol isUndefined isRegExp isObject isDate isError isFunction isPrimitive'
+  'markPromiseAsHandled isDeepStrictEqual isArray'
 ).split(' ');
 
 const debuglog = (): unknown => Object.assign(() => {}, { enabled: false });
@@ -28,22 +25,11 @@ export const util: object = simulateModule(
     parseArgs: (config?: host.ParseArgsConfig) =>
       host.parseArgs({ args: currentProcess().launch?.argv.slice(1) ?? [], ...config }),
     // No simulated stream is a terminal, whatever the host's output is.
-    styleText(format: never, text: string, options?: { validateStream?: boolean }) {
-      const styled: unknown = Reflect.apply(host.styleText, host, [
-        format,
-        text,
-        { validateStream: false },
-      ]);
+    styleText(format: host.InspectColor, text: string, options?: { validateStream?: boolean }) {
+      const styled = host.styleText(format, text, { validateStream: false });
       return options?.validateStream === false ? styled : text;
     },
-    ...('getCallSites' in host && { getCallSites }),
-    ...('getCallSite' in host && { getCallSite: getCallSites }),
-    ...('log' in host && {
-      log(...args: unknown[]) {
-        const [, day, month, , time] = new Date(now()).toUTCString().split(' ');
-        stdout().write(`${Number(day)} ${month} ${time} - ${host.format(...args)}\n`);
-      },
-    }),
+    getCallSites,
   },
   PURE,
 );

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { recordKinds, Trace, type TraceRecord } from '../../../sim/index.ts';
 import { Alignment } from './alignment.ts';
@@ -42,8 +42,8 @@ const traces: fc.Arbitrary<Trace> = fc
     return trace;
   });
 
-test('a trace does not differ from itself', () => {
-  fc.assert(
+test('a trace does not differ from itself', async () => {
+  await fc.assert(
     fc.property(traces, (trace) => {
       const alignment = new Alignment(trace, trace);
       expect(alignment.first()).toBeUndefined();
@@ -55,8 +55,8 @@ test('a trace does not differ from itself', () => {
   );
 });
 
-test('every difference can be described, and identical traces have matching counts', () => {
-  fc.assert(
+test('every difference can be described, and identical traces have matching counts', async () => {
+  await fc.assert(
     fc.property(traces, traces, (a, b) => {
       const alignment = new Alignment(a, b);
       const first = alignment.first();

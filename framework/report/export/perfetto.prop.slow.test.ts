@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isEvent, Trace, type TraceRecord } from '../../../sim/index.ts';
 import { packs } from '../../../scenarios/catalogue.ts';
@@ -122,7 +122,7 @@ async function recorded(name: string, seed: number): Promise<RecordedRun> {
 describe.each(['raft/chaos-5', 'kv/chaos', 'kvraft/chaos-3'])('of %s', (scenario) => {
   test('the file is valid and contains the whole run', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 1, max: 10_000 }), async (seed) => {
+      fc.property(fc.integer({ min: 1, max: 10_000 }), async (seed) => {
         const run = await recorded(scenario, seed);
         const { traceEvents: events } = parse(run);
         checkFormat(events, run.trace);
@@ -170,9 +170,9 @@ const odd: fc.Arbitrary<TraceRecord> = fc.record({
   }),
 });
 
-test('any trace gives valid JSON in which spans and arrows have both ends', () => {
+test('any trace gives valid JSON in which spans and arrows have both ends', async () => {
   const result = { scenario: 's', seed: '1', digest: '' };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(odd, { maxLength: 40 }), (records) => {
       const trace = new Trace();
       const sorted = records.toSorted((a, b) => a.event - b.event || a.timeUs - b.timeUs);

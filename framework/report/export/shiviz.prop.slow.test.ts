@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isEvent, Trace, type TraceRecord } from '../../../sim/index.ts';
 import { packs } from '../../../scenarios/catalogue.ts';
@@ -102,7 +102,7 @@ const scenarios = ['raft/chaos-5', 'kv/chaos', 'kvraft/chaos-3'];
 describe.each(scenarios)('of %s', (scenario) => {
   test('the vector clocks match the happened-before relation', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 1, max: 10_000 }), async (seed) => {
+      fc.property(fc.integer({ min: 1, max: 10_000 }), async (seed) => {
         const trace = await traceOf(scenario, seed);
         const lines = parse([...shivizText(trace)].join(''));
         expect(refused(lines)).toEqual([]);
@@ -138,8 +138,8 @@ test('a held message is received after everything that preceded its sending', ()
   expect(parse([...shivizText(trace)].join('')).at(-1)?.clock).toEqual({ a: 1, b: 2 });
 });
 
-test('host names have no whitespace, and different nodes get different names', () => {
-  fc.assert(
+test('host names have no whitespace, and different nodes get different names', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), fc.string({ unit: 'binary' }), (a, b) => {
       expect(hostName(a)).not.toMatch(/\s/u);
       expect(hostName(a) === hostName(b)).toBe(a === b);

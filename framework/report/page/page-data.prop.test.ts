@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { packNumbers, packTexts, Texts, unpackNumbers } from './packed.ts';
 import { PageFile, writePage } from './page-file.ts';
 
 describe('the data of a page', () => {
-  test('round-trip integers', () => {
+  test('round-trip integers', async () => {
     const numbers = fc.array(fc.integer({ min: -(2 ** 50), max: 2 ** 50 }));
-    fc.assert(
+    await fc.assert(
       fc.property(numbers, (values) => {
         const bytes = packNumbers(values);
         expect([...unpackNumbers(bytes, new Float64Array(values.length))]).toEqual(values);
@@ -14,8 +14,8 @@ describe('the data of a page', () => {
     );
   });
 
-  test('round-trip strings', () => {
-    fc.assert(
+  test('round-trip strings', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.string({ unit: 'grapheme' })), (texts) => {
         const read = new Texts(packTexts(texts));
         expect(texts.map((_text, i) => read.at(i))).toEqual(texts);
@@ -37,8 +37,8 @@ describe('the data of a page', () => {
     expect(new Texts(file.section('two')).at(0)).toBe('x');
   });
 
-  test('that are truncated anywhere are rejected with a message', () => {
-    fc.assert(
+  test('that are truncated anywhere are rejected with a message', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: page.length - 1 }), (length) => {
         expect(() => new PageFile(page.slice(0, length))).toThrow(
           /page is|cut off|does not contain Faultlab data/,

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { recordKinds, Trace, type TraceRecord } from '../../../sim/index.ts';
 import { eventLines } from './event.ts';
@@ -66,8 +66,8 @@ function numbersOf(lines: readonly string[]): number[] {
   return [...new Set(numbers.filter((number) => number !== undefined).map(Number))];
 }
 
-test('no line of a trace is wider than its page, and no record is left out', () => {
-  fc.assert(
+test('no line of a trace is wider than its page, and no record is left out', async () => {
+  await fc.assert(
     fc.property(records, width, fc.boolean(), fc.nat(2), (all, columns, isLines, odd) => {
       const isShown = ({ event }: TraceRecord): boolean => odd === 0 || event % (odd + 1) === 0;
       const lines = [...tracePage(all, isShown, { width: columns, isLines })];
@@ -84,8 +84,8 @@ test('no line of a trace is wider than its page, and no record is left out', () 
   );
 });
 
-test('no line of the other trace views is wider than the page', () => {
-  fc.assert(
+test('no line of the other trace views is wider than the page', async () => {
+  await fc.assert(
     fc.property(records, width, fc.boolean(), (all, columns, isComplete) => {
       const trace = traceOf(all);
       const event = all.at(-1)?.event ?? 1;
@@ -101,8 +101,8 @@ test('no line of the other trace views is wider than the page', () => {
   );
 });
 
-test('the full causal chain contains every event, in order', () => {
-  fc.assert(
+test('the full causal chain contains every event, in order', async () => {
+  await fc.assert(
     fc.property(records, width, (all, columns) => {
       const trace = traceOf(all);
       const event = all.at(-1)?.event ?? 0;

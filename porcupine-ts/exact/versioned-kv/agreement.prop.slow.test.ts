@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from '../../check.ts';
 import type { Violation } from '../../check-result.ts';
@@ -28,7 +28,7 @@ interface Comparison {
  * Asserts that the fast algorithm for versioned keys agrees with the general search on random
  * histories. Returns how often the fast algorithm gave each verdict.
  */
-function compare({ flavour, runs, options, maxSteps }: Comparison) {
+async function compare({ flavour, runs, options, maxSteps }: Comparison) {
   const model = models[flavour];
   const exact = { ok: 0, illegal: 0, unknown: 0 };
   const varieties = fc.record({
@@ -38,7 +38,7 @@ function compare({ flavour, runs, options, maxSteps }: Comparison) {
     // model more distinct values, because a repeated value makes the version ambiguous.
     values: fc.constantFrom(...(flavour === 'strict' ? [2, 3, 50] : [3, 1000, 1e6])),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(2 ** 31), options, varieties, (seed, loop, variety) => {
       const history = harmedHistory(variety, loop, randomSource(seed));
       // If the fast algorithm declines a history, the general search takes over and needs a limit.
@@ -88,25 +88,25 @@ const loops = (
   });
 
 describe.each(['strict', 'lab'] as const)('%s: the exact algorithm agrees', (flavour) => {
-  test('with the definition and with the search on small histories', () => {
+  test('with the definition and with the search on small histories', async () => {
     const options = loops([2, 7], [1, 5]);
     const runs = 10 * numRuns;
-    const { ok, illegal } = compare({ flavour, runs, options, maxSteps: Infinity });
+    const { ok, illegal } = await compare({ flavour, runs, options, maxSteps: Infinity });
     expect(ok).toBeGreaterThan(0.4 * runs);
     expect(illegal).toBeGreaterThan(0.14 * runs);
   });
 
-  test('with the search on histories of a few versions', () => {
+  test('with the search on histories of a few versions', async () => {
     const options = loops([8, 40], [2, 8]);
-    const { ok, illegal } = compare({ flavour, runs: numRuns, options, maxSteps: 50_000 });
+    const { ok, illegal } = await compare({ flavour, runs: numRuns, options, maxSteps: 50_000 });
     expect(ok).toBeGreaterThan(0.3 * numRuns);
     expect(illegal).toBeGreaterThan(0.1 * numRuns);
   });
 
-  test('with the search on histories of many clients, if the search finishes', () => {
+  test('with the search on histories of many clients, if the search finishes', async () => {
     const options = loops([200, 2000], [20, 50]).map((loop) => ({ ...loop, pendingPercent: 0 }));
     const runs = numRuns / 10;
-    const { ok, illegal } = compare({ flavour, runs, options, maxSteps: 10_000 });
+    const { ok, illegal } = await compare({ flavour, runs, options, maxSteps: 10_000 });
     expect(ok).toBeGreaterThan(0.1 * runs);
     expect(illegal).toBeGreaterThan(0.025 * runs);
   });

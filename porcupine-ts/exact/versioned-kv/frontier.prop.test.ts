@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { NEVER } from '../../history/timeline.ts';
 import { Frontier, START, type VersionSummary } from './frontier.ts';
@@ -45,12 +45,12 @@ const kept = (now: number, next: number, { seenBy, keptUntil, leftBy, refusals }
 const written = (next: number, { writers }: VersionSummary): boolean =>
   writers.calls.some((call, index) => call <= next && next <= writers.lasts[index]!);
 
-test('computes exactly the creation times that the constraints allow for each version', () => {
+test('computes exactly the creation times that the constraints allow for each version', async () => {
   // List every time at which a version could be created. No operation starts or ends after
   // `LAST_GAP`, so all later times are equivalent and it is enough to include one of them.
   const candidates = Array.from({ length: LAST_GAP + 2 }, (_, index) => index);
   let emptied = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(summary, { minLength: 1, maxLength: 6 }), (summaries) => {
       const frontier = new Frontier();
       let expected: number[] = [START];

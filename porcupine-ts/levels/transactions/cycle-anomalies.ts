@@ -51,17 +51,14 @@ export function findCycleAnomalies(
   if (cycles.length === 0 && timeline !== undefined) {
     cycles.push(findCycle(withOrderEdges(graph, 'realtime', history, timeline), realTime));
   }
-  return (
-    cycles
-      .filter((cycle) => cycle !== undefined)
-      // Skip a cycle in which the transactions all read the same version of a key and then
-      // overwrote it. `findLostUpdate` reports that case as a lost update.
-      .filter(
-        (cycle) =>
-          !cycle.every(({ kind, label }) => kind === readWrite && label === cycle[0]!.label),
-      )
-      .map((cycle) => toAnomaly(history, versions, cycle))
-  );
+  return cycles
+    .filter((cycle) => cycle !== undefined)
+    // Skip a cycle in which the transactions all read the same version of a key and then
+    // overwrote it. `findLostUpdate` reports that case as a lost update.
+    .filter(
+      (cycle) => !cycle.every(({ kind, label }) => kind === readWrite && label === cycle[0]!.label),
+    )
+    .map((cycle) => toAnomaly(history, versions, cycle));
 }
 
 /** Returns a cycle that `level` forbids, or undefined if the graph has none. */

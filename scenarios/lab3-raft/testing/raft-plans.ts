@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Plan } from '../../../framework/definitions/define/plan.ts';
 import type { Scenario } from '../../../framework/definitions/define/scenario.ts';
 import { clientIntents, faultActions, plans } from '../../../tools/testing/index.ts';

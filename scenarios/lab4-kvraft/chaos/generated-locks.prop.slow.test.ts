@@ -1,10 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { packs } from '../../catalogue.ts';
 import type { Plan } from '../../../framework/definitions/define/plan.ts';
 import { Registry } from '../../../framework/pack/registry.ts';
 import { bearableKinds, clientIntents, faultActions, plans } from '../../../tools/testing/index.ts';
 import { drawing, eachKind, passing, ActivityTotals } from '../../testing/passing-plans.ts';
+import { checkProperty } from '../../../tools/test-support/check-property.ts';
 
 const registry = new Registry(packs);
 const locks = registry.scenario('kvraft/lock-chaos');
@@ -66,7 +67,10 @@ test('the reference passes every plan with enough activity', async () => {
 
 test('the property finds that all clients share an ID, and shrinks to two clients', async () => {
   const code = { layers: registry.bug('LK5').layers, code: { specimen: 'LK5' } };
-  const details = await fc.check(passing(locks, generated, { code }), { seed: 2, numRuns: 100 });
+  const details = await checkProperty(passing(locks, generated, { code }), {
+    seed: 2,
+    numRuns: 100,
+  });
   const [smallest] = details.counterexample ?? [];
 
   expect((details.errorInstance as Error).message).toMatch('[failed check] mutual exclusion');

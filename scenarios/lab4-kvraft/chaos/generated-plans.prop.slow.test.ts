@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { packs } from '../../catalogue.ts';
 import type { Plan } from '../../../framework/definitions/define/plan.ts';
@@ -6,6 +6,7 @@ import { withBug } from '../../../framework/definitions/define/implementation.ts
 import { Registry } from '../../../framework/pack/registry.ts';
 import { bearableKinds, clientIntents, faultActions, plans } from '../../../tools/testing/index.ts';
 import { drawing, eachKind, passing, ActivityTotals } from '../../testing/passing-plans.ts';
+import { checkProperty } from '../../../tools/test-support/check-property.ts';
 
 const registry = new Registry(packs);
 const chaos = registry.scenario('kvraft/chaos-3');
@@ -70,7 +71,10 @@ describe('the property finds a buggy variant and shrinks its plan', () => {
     ['K39', 'linearizable', 2],
   ])('%s, by "%s"', async (id, check, intents) => {
     const code = { implementation: withBug(registry.bug(id)), code: { specimen: id } };
-    const details = await fc.check(passing(chaos, generated, { code }), { seed: 2, numRuns: 100 });
+    const details = await checkProperty(passing(chaos, generated, { code }), {
+      seed: 2,
+      numRuns: 100,
+    });
     const [smallest] = details.counterexample ?? [];
 
     expect((details.errorInstance as Error).message).toMatch(check);

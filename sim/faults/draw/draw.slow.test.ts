@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import {
@@ -34,18 +34,21 @@ describe('a partition', () => {
     ['in halves', (seed) => halves(streamOf(seed), nodes), [2, 3]],
     ['of one node', () => isolate('c', nodes), [1, 4]],
   ];
-  test.each(cases)('%s has groups of the expected sizes that cover all nodes', (_, draw, sizes) => {
-    fc.assert(
-      fc.property(seeds, (seed) => {
-        const groups = draw(seed);
-        expect(groups.map(({ length }) => length).toSorted((a, b) => a - b)).toEqual(sizes);
-        expect(groups.flat().toSorted()).toEqual(nodes);
-      }),
-    );
-  });
+  test.each(cases)(
+    '%s has groups of the expected sizes that cover all nodes',
+    async (_, draw, sizes) => {
+      await fc.assert(
+        fc.property(seeds, (seed) => {
+          const groups = draw(seed);
+          expect(groups.map(({ length }) => length).toSorted((a, b) => a - b)).toEqual(sizes);
+          expect(groups.flat().toSorted()).toEqual(nodes);
+        }),
+      );
+    },
+  );
 
-  test('of a minority leaves a majority together', () => {
-    fc.assert(
+  test('of a minority leaves a majority together', async () => {
+    await fc.assert(
       fc.property(seeds, (seed) => {
         const [few = [], many = []] = minority(streamOf(seed), nodes);
         expect([few.length, many.length].map((n) => n > 2)).toEqual([false, true]);
@@ -54,8 +57,8 @@ describe('a partition', () => {
     );
   });
 
-  test('as a ring shows every node a majority, and no two the same one', () => {
-    fc.assert(
+  test('as a ring shows every node a majority, and no two the same one', async () => {
+    await fc.assert(
       fc.property(seeds, (seed) => {
         const groups = majoritiesRing(streamOf(seed), nodes);
         const seen = nodes.map((node) => reach(groups, node).join());
@@ -65,8 +68,8 @@ describe('a partition', () => {
     );
   });
 
-  test('as a bridge leaves one node that reaches all others', () => {
-    fc.assert(
+  test('as a bridge leaves one node that reaches all others', async () => {
+    await fc.assert(
       fc.property(seeds, (seed) => {
         const groups = bridge(streamOf(seed), nodes);
         const reached = nodes.map((node) => reach(groups, node).length).toSorted((a, b) => a - b);
@@ -86,8 +89,8 @@ test('a rolling restart takes every node down once, one at a time', () => {
   times.slice(1).forEach(([atMs], i) => expect(atMs).toBeGreaterThanOrEqual(times[i]![1]));
 });
 
-test('a swizzle-clog clogs half of the nodes one by one, then unclogs them in random order', () => {
-  fc.assert(
+test('a swizzle-clog clogs half of the nodes one by one, then unclogs them in random order', async () => {
+  await fc.assert(
     fc.property(seeds, (seed) => {
       const actions = swizzleClog(streamOf(seed), 'z', nodes, window);
       const starts = actions.map(({ atMs }) => atMs);
@@ -138,8 +141,8 @@ describe('drawSwarm', () => {
     ['many nodes', {}],
     ['two', { servers: ['a'], clients: ['b'] }],
     ['a server without clients', { servers: ['a'], clients: [] }],
-  ])('always generates a valid plan: %s', (_, changed) => {
-    fc.assert(
+  ])('always generates a valid plan: %s', async (_, changed) => {
+    await fc.assert(
       fc.property(seeds, (seed) => {
         const world = new World(seed, { host: nodeHost() });
         for (const node of nodes) world.addNode(node, () => {});
@@ -158,8 +161,8 @@ describe('drawSwarm', () => {
     }
   });
 
-  test('draws each kind independently, so removing one leaves the others unchanged', () => {
-    fc.assert(
+  test('draws each kind independently, so removing one leaves the others unchanged', async () => {
+    await fc.assert(
       fc.property(seeds, fc.constantFrom(...everything), (seed, gone) => {
         const { [gone]: _, ...kinds } = options.kinds;
         const isOther = ({ id }: FaultAction): boolean => !new RegExp(`^${gone}\\d`).test(id);

@@ -1,5 +1,5 @@
 /** Tests the Jepsen and VOPR fault generators, and faults that affect a whole zone. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { drawJepsen, drawSwarm, drawVopr, Streams, World, type FaultAction } from '../../index.ts';
@@ -21,8 +21,8 @@ describe.each([
   ['jepsen', jepsen],
   ['vopr', vopr],
 ])('%s', (_, draw) => {
-  test('generates a valid plan that stays within the window', () => {
-    fc.assert(
+  test('generates a valid plan that stays within the window', async () => {
+    await fc.assert(
       fc.property(fc.nat(1_000_000).map(String), (seed) => {
         const actions = draw(seed);
         const world = new World(seed, { host: nodeHost() });

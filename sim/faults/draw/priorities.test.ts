@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { Streams, World, type FaultAction } from '../../index.ts';
@@ -42,8 +42,8 @@ test('a priority schedule finds an order that random delays rarely produce', asy
   expect(hits.priorities).toBeGreaterThan(60);
 });
 
-test('each change point either delays a link behind all others or pauses a node', () => {
-  fc.assert(
+test('each change point either delays a link behind all others or pauses a node', async () => {
+  await fc.assert(
     fc.property(fc.nat(100_000).map(String), (seed) => {
       const [base, ...changes] = drawn(seed);
       if (base?.kind !== 'priorities') throw new Error('no priorities');

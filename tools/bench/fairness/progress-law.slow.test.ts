@@ -64,7 +64,7 @@ test.for(STALLS)('$name stalls without an added fault', async (stall) => {
 
 test.for(checkedKinds)('an added %s hides no stall', async (kind) => {
   const pairs = fc.tuple(fc.constantFrom(...STALLS), fc.nat());
-  const law = fc.asyncProperty(pairs, async ([stall, seed]) => {
+  const law = fc.property(pairs, async ([stall, seed]) => {
     const fault = drawCheckedFault(kind, stall.spare, TIME_MS, new Streams(`${seed}`).stream(kind));
     fc.pre(stall.coversAll === true || !('from' in fault || 'to' in fault));
     const { result, history } = await run(stall, [fault]);

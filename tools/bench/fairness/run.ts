@@ -17,7 +17,7 @@ export async function run(
       const streams = new Streams(seed);
       const crowd = streams.stream(`${group}/${i}/crowd`);
       const crowded = crowd.chance(1, 6) ? await drawCrowdedTrial(name, crowd) : undefined;
-      const trial = crowded ?? drawTrial(name, streams.stream(`${group}/${i}`));
+      const trial = crowded ?? (await drawTrial(name, streams.stream(`${group}/${i}`)));
       const result = await runTrial(trial);
       results.push(result);
       if (result.outcome !== 'broke the law') continue;

@@ -14,11 +14,10 @@ export interface Patch {
   readonly appended?: string;
 }
 
-/** The user's version of Go differs from the supported versions in a file that Faultlab patches. */
+/** The user's version of Go differs from the supported one in a file that Faultlab patches. */
 export class UnsupportedGoError extends UserCodeError {
   constructor(version: string, detail: string) {
-    const { oldest, newest } = SUPPORTED_GO;
-    super(`${version} is not supported: ${detail}. Use a release from Go ${oldest} to ${newest}.`);
+    super(`${version} is not supported: ${detail}. Use Go ${SUPPORTED_GO}.`);
   }
 }
 

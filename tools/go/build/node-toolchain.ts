@@ -11,12 +11,12 @@ import { guardGroup } from './node-process-group.ts';
 
 const execute = promisify(execFile);
 
-/** The range of Go releases that Faultlab's runtime patches are tested with. */
-export const SUPPORTED_GO = { oldest: '1.22', newest: '1.27' } as const;
+/** The release of Go that Faultlab's runtime patches are written for. */
+export const SUPPORTED_GO = '1.27';
 
 /** The Go installation on the user's PATH. */
 export interface Toolchain {
-  /** The version as Go prints it, for example `go1.26.1`. */
+  /** The version as Go prints it, for example `go1.27.1`. */
   readonly version: string;
   /** GOROOT, the folder that contains the sources of the runtime and the standard library. */
   readonly root: string;
@@ -102,16 +102,16 @@ export async function findToolchain(folder: string): Promise<Toolchain> {
     (error: unknown) => {
       const { code, stderr = '', message } = error as NodeJS.ErrnoException & { stderr?: string };
       const cause = code === 'ENOENT' ? 'there is no "go" on the PATH' : stderr.trim() || message;
-      throw new UserCodeError(`cannot run Go: ${cause}. ${installAdvice(SUPPORTED_GO.oldest)}`);
+      throw new UserCodeError(`cannot run Go: ${cause}. ${installAdvice(SUPPORTED_GO)}`);
     },
   );
   const [reported = '', root = '', modFile = '', modCache = '', cache = '', architecture = ''] =
     stdout.split(/\r?\n/);
-  // Some builds append their experiments: "go1.26.1 X:nodwarf5". Go 1.15 reports no version.
+  // Some builds append their experiments: "go1.27.1 X:nodwarf5". Go 1.15 reports no version.
   const [version = ''] = reported.split(' ');
-  if (compareVersions(version, SUPPORTED_GO.oldest) < 0) {
+  if (compareVersions(version, SUPPORTED_GO) < 0) {
     const installed = version === '' ? 'the Go on the PATH' : version;
-    throw new UserCodeError(`${installed} is too old. ${installAdvice(SUPPORTED_GO.oldest)}`);
+    throw new UserCodeError(`${installed} is too old. ${installAdvice(SUPPORTED_GO)}`);
   }
   const required = requiredVersion(modFile);
   if (required !== undefined && compareVersions(version, required) < 0) {

@@ -10,26 +10,22 @@ function newHost(): InstanceHost {
 }
 
 describe.skipIf(!hasGo)('a reused WebAssembly instance', () => {
-  test.for([1, 65_537])(
-    'starts like a new one if one byte in %i was set',
-    async (step, { skip }) => {
-      const program = await buildModule(findModule(fixedLeader), 'lab3');
-      if (!program.canReuseMemory) skip('instances are not reused with this version of Go');
-      const template = new Template(program);
-      const host = newHost();
-      const first = new Instance(template, host);
-      const memory = first.memory();
-      const initial = Buffer.from(memory);
-      for (let at = memory.length - 1; at >= 0; at -= step) memory[at] = 0xff;
-      for (const callback of host.runEnd) callback();
+  test.for([1, 65_537])('starts like a new one if one byte in %i was set', async (step) => {
+    const program = await buildModule(findModule(fixedLeader), 'lab3');
+    const template = new Template(program);
+    const host = newHost();
+    const first = new Instance(template, host);
+    const memory = first.memory();
+    const initial = Buffer.from(memory);
+    for (let at = memory.length - 1; at >= 0; at -= step) memory[at] = 0xff;
+    for (const callback of host.runEnd) callback();
 
-      const second = new Instance(template, newHost());
+    const second = new Instance(template, newHost());
 
-      expect(second.memory().buffer === memory.buffer).toBe(true);
-      expect(second.memory().equals(initial)).toBe(true);
-      expect(() => first.memory()).toThrow('a Go process was used after its run had ended');
-    },
-  );
+    expect(second.memory().buffer === memory.buffer).toBe(true);
+    expect(second.memory().equals(initial)).toBe(true);
+    expect(() => first.memory()).toThrow('a Go process was used after its run had ended');
+  });
 
   test('gives the same run, also next to another run', async () => {
     const target = await open(fixedLeader, 'raft/initial-election');

@@ -14,7 +14,7 @@ import { loadLoopFinder, type LoopFinder } from '../build/node-loops.ts';
 import { sourcesOf, type Lab, type LabModule } from '../build/node-module.ts';
 import { createOverlay, readTesterFiles, rewriteSources } from './node-overlay.ts';
 import { buildWithOverlay, withModuleImports, type Overlay } from '../build/node-overlay-build.ts';
-import { patchedLibrary, usesSpareMemory } from './node-patches.ts';
+import { patchedLibrary } from './node-patches.ts';
 import { hashSources, trackEdits } from '../build/node-build-inputs.ts';
 import { findToolchain, NATIVE_TARGET, type Toolchain } from '../build/node-toolchain.ts';
 
@@ -37,11 +37,6 @@ export interface Program {
    * tests run all servers and clerks in one process.
    */
   readonly sharesGobTypes: boolean;
-  /**
-   * True if the program may run in a reused WebAssembly instance, whose memory has already grown.
-   * This requires that the initial size of the memory does not affect the program's behavior.
-   */
-  readonly canReuseMemory: boolean;
   /** The files and sites of the recording. Undefined unless the program records its code. */
   readonly recorded?: RecordedCode | undefined;
 }
@@ -152,20 +147,18 @@ export async function buildModule(
     support: readWasmExec(toolchain),
     variables: passedVariables(module),
     sharesGobTypes: module.edition <= 2025,
-    canReuseMemory: usesSpareMemory(toolchain),
   };
 }
 
 function readWasmExec({ root, version }: Toolchain): string {
-  const paths = ['lib', 'misc'].map((folder) => path.join(root, folder, 'wasm', 'wasm_exec.js'));
-  const found = paths.find((file) => existsSync(file));
-  if (found === undefined) {
+  const file = path.join(root, 'lib', 'wasm', 'wasm_exec.js');
+  if (!existsSync(file)) {
     throw new UserCodeError(
-      `this installation of ${version} is incomplete: neither ${paths.join(' nor ')} exists. ` +
+      `this installation of ${version} is incomplete: ${file} is missing. ` +
         'Install Go from https://go.dev/dl',
     );
   }
-  return readFileSync(found, 'utf8');
+  return readFileSync(file, 'utf8');
 }
 
 /** Builds a program. Returns false if a source file was saved during the build. */

@@ -68,19 +68,16 @@ function clear(memory: Buffer): void {
 export class InstancePool {
   private readonly module: object;
   private readonly image: Uint8Array;
-  private readonly canReuse: boolean;
   /** The instances that are available for reuse, sorted by memory size, smallest first. */
   private readonly idle: Slot[] = [];
   private idleBytes = 0;
   /** The number of instances that each simulation run has taken from the pool. */
   private readonly leases = new WeakMap<object, number>();
 
-  /** @param canReuse false if the program's behavior depends on the initial size of its memory */
-  constructor(binary: Uint8Array, canReuse: boolean) {
+  constructor(binary: Uint8Array) {
     const { code, image } = splitData(binary);
     this.module = new wasm.Module(code);
     this.image = image;
-    this.canReuse = canReuse;
   }
 
   /**
@@ -96,7 +93,7 @@ export class InstancePool {
     new Uint8Array(slot.instance.exports.mem.buffer).set(this.image);
     const leases = this.leases.get(run) ?? 0;
     this.leases.set(run, leases + 1);
-    const isWanted = this.canReuse && leases < MAX_INSTANCES;
+    const isWanted = leases < MAX_INSTANCES;
     return { instance: slot.instance, release: isWanted ? () => this.release(slot) : undefined };
   }
 

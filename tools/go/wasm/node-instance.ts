@@ -133,7 +133,7 @@ export class Template {
   private readonly defineGlue: (...globals: unknown[]) => new () => GoGlue;
 
   constructor({ code, support, ...program }: Program) {
-    this.pool = new InstancePool(code, program.canReuseMemory);
+    this.pool = new InstancePool(code);
     this.program = program;
     // run() is made synchronous, so that it leaves no pending promise behind.
     const glue = support

@@ -2,11 +2,9 @@
  * Patches Go's runtime and standard library so that programs run deterministically inside the
  * simulator. The build applies the patched files as an overlay; the installation is not modified.
  */
-import { existsSync, readFileSync } from 'node:fs';
-import path from 'node:path';
 import { LOG_FD } from './no-file-system.ts';
 import { applyPatches, type Patch } from '../build/node-library-patch.ts';
-import { compareVersions, type Toolchain } from '../build/node-toolchain.ts';
+import type { Toolchain } from '../build/node-toolchain.ts';
 
 /** Patches that connect a program to the simulator. */
 const HOST_PATCHES: readonly Patch[] = [
@@ -280,8 +278,6 @@ func faultlabSelectPosition(c *hchan, n int) int {
 var (
 	// faultlabMapSalt is nonzero only while a loop over a map chooses its starting point.
 	faultlabMapSalt uint64
-	// faultlabInReflect is true while package reflect starts to iterate over a map.
-	faultlabInReflect bool
 	// faultlabMapLoops counts how often each loop over a map has started at the current time.
 	faultlabMapLoops struct {
 		time  int64
@@ -294,9 +290,6 @@ var (
 // varies as in native Go. Each loop has its own count, so adding a loop does not affect the others.
 func faultlabNextMapSalt(pc uintptr) uint64 {
 	table := &faultlabMapLoops
-	if faultlabInReflect {
-		return 0
-	}
 	if now := nanotime(); now != table.time {
 		table.time, table.used = now, 0
 	}
@@ -325,6 +318,16 @@ func faultlabSeed(a, b uint32) {
 }
 `,
   },
+  {
+    file: 'runtime/map.go',
+    edits: [
+      [
+        'it.Init(t, m)',
+        'faultlabMapSalt = faultlabNextMapSalt(sys.GetCallerPC()); $&; faultlabMapSalt = 0',
+      ],
+    ],
+  },
+  drawFromGenerator('hash/maphash/maphash.go'),
   drawFromGenerator('math/rand/rand.go'),
   drawFromGenerator('math/rand/v2/rand.go'),
   drawFromGenerator('os/tempfile.go'),
@@ -360,49 +363,6 @@ const GROWTH_PATCH: Patch = {
 };
 
 /**
- * Returns true if Go's runtime uses memory that already exists before it asks for more. The
- * addresses of a program's objects are then independent of the memory's size. This is not so in
- * older releases.
- */
-export function usesSpareMemory({ root }: Toolchain): boolean {
-  const contains = (file: string, text: string): boolean => {
-    const source = path.join(root, 'src', file);
-    return existsSync(source) && readFileSync(source, 'utf8').includes(text);
-  };
-  return (
-    contains('runtime/os_wasm.go', 'blocMax = uintptr(currentMemory())') &&
-    GROWTH_PATCH.edits.every(([search]) => contains(GROWTH_PATCH.file, String(search)))
-  );
-}
-
-/** Returns the patches that differ between Go releases. */
-function versionPatches(version: string): Patch[] {
-  const isAtLeast = (release: string): boolean => compareVersions(version, release) >= 0;
-  const mapLoops: Patch = isAtLeast('1.24')
-    ? {
-        file: isAtLeast('1.26') ? 'runtime/map.go' : 'runtime/map_swiss.go',
-        edits: [
-          [
-            'it.Init(t, m)',
-            'faultlabMapSalt = faultlabNextMapSalt(sys.GetCallerPC()); $&; faultlabMapSalt = 0',
-          ],
-        ],
-      }
-    : {
-        file: 'runtime/map.go',
-        edits: [
-          ['r := uintptr(rand())', 'r := uintptr(faultlabMix(faultlabNextMapSalt(getcallerpc())))'],
-          [
-            '\tmapiterinit(t, h, it)\n',
-            '\tfaultlabInReflect = true; mapiterinit(t, h, it); faultlabInReflect = false\n',
-          ],
-        ],
-      };
-  const maphash = isAtLeast('1.27') ? 'maphash.go' : 'maphash_runtime.go';
-  return [mapLoops, drawFromGenerator(`hash/maphash/${maphash}`)];
-}
-
-/**
  * Returns the contents of the patched files, by their absolute path in the toolchain.
  * @throws UnsupportedGoError if a patch does not fit this Go release
  */
@@ -411,8 +371,7 @@ export function patchedLibrary(toolchain: Toolchain): Map<string, string> {
     ...HOST_PATCHES,
     ...SCHEDULER_PATCHES,
     ...LOCK_PATCHES,
-    ...(usesSpareMemory(toolchain) ? [GROWTH_PATCH] : []),
+    GROWTH_PATCH,
     ...RANDOM_PATCHES,
-    ...versionPatches(toolchain.version),
   ]);
 }

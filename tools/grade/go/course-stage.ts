@@ -1,4 +1,5 @@
 /** Grades with the course's own test files. */
+import { availableParallelism } from 'node:os';
 import { shortReason } from '../../go/course/explain.ts';
 import { DEFAULT_TIMEOUT_MS } from '../../go/course/node-run-test.ts';
 import { runCourseTests } from '../../go/course/node-test-runner.ts';
@@ -11,7 +12,6 @@ import {
   type SeedRange,
 } from '../../../framework/definitions/define/seed-range.ts';
 import type { GradedTest } from '../grading.ts';
-import { availableCores } from '../../../framework/loader/workers/node-cores.ts';
 import type { GradeRow } from '../grade-rows.ts';
 import { noRuns, type GradeFailure, type Outcome, type SeedTally } from '../outcome.ts';
 import { failedRun, FailureRecorder, isUnsuccessful, ONLY_IF_PACED } from './failure-report.ts';
@@ -55,7 +55,7 @@ export async function* runCourseStage(
     ...stage,
     seedsOf: (test) => seedsOf(test, job, stage),
     pausesAtFailure: job.bail !== undefined,
-    jobs: job.jobs ?? availableCores(),
+    jobs: job.jobs ?? availableParallelism(),
     timeoutMs: job.timeoutMs ?? DEFAULT_TIMEOUT_MS,
     isStress: false,
     isVetted: stage.isRaced !== true,

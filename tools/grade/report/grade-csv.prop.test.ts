@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { gradesCsv } from './grade-csv.ts';
 import { gradeOf } from '../score.ts';
@@ -50,11 +50,11 @@ describe('a table of grades', () => {
     ]);
   });
 
-  test('keeps its rows and cells intact, whatever they contain', () => {
+  test('keeps its rows and cells intact, whatever they contain', async () => {
     const text = fc.string({
       unit: fc.constantFrom('"', ',', '\r', '\n', ';', 'a', ' ', '名'),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(text, text, text), { minLength: 1 }), (all) => {
         const grades = all.map(([file, remark, code]) => {
           return gradeWith({ file, remarks: [remark], code });

@@ -1,5 +1,5 @@
 /** Divides the time of a quick grade among Faultlab's additional scenarios. */
-import { availableCores } from '../../../framework/loader/workers/node-cores.ts';
+import { availableParallelism } from 'node:os';
 
 /** The time for the additional scenarios of all labs together, in ms. */
 const TOTAL_MS = 60_000;
@@ -18,7 +18,7 @@ interface BudgetedTest {
  * takes longer but still runs the same number of scenarios.
  */
 function cpuClock(workers: number): () => number {
-  const cores = Math.min(workers, availableCores());
+  const cores = Math.min(workers, availableParallelism());
   return () => {
     const { user, system } = process.cpuUsage();
     return (user + system) / 1000 / cores;

@@ -1,4 +1,5 @@
 /** Decides which seeds, how much time and how many cores each scenario of a grade gets. */
+import { availableParallelism } from 'node:os';
 import {
   seedCount,
   type SeedRange,
@@ -6,7 +7,6 @@ import {
 } from '../../../framework/definitions/define/seed-range.ts';
 import { weighted, type GradedTest } from '../grading.ts';
 import { groupBy } from '../../../framework/common/group-by.ts';
-import { availableCores } from '../../../framework/loader/workers/node-cores.ts';
 import type { GradeRow } from '../grade-rows.ts';
 import type { GradeJob } from './job.ts';
 import { MAX_FAILURES, TOO_MANY_FAILURES } from '../limits.ts';
@@ -55,7 +55,7 @@ export function policyFor(job: GradeJob): ScenarioPolicy {
 
 /** A scored grade runs every test. Different tests run side by side, unless each is very long. */
 function scoredPolicy({ range, jobs, extraMs = 0, repeated = [] }: GradeJob): ScenarioPolicy {
-  const workers = jobs ?? availableCores();
+  const workers = jobs ?? availableParallelism();
   const isShared = extraMs > 0 || seedCount(range) >= MIN_SHARED_SEEDS * workers;
   let extraMsPerTest = 0;
   return {
@@ -89,7 +89,7 @@ function extended(range: SeedRange, extraMs: number): Allowance {
 
 /** A quick grade has few seeds per test, so it runs one test per core. */
 function quickPolicy({ range, jobs, repeated = [] }: GradeJob): ScenarioPolicy {
-  const testsAtATime = jobs ?? Math.min(availableCores(), MAX_QUICK_WORKERS);
+  const testsAtATime = jobs ?? Math.min(availableParallelism(), MAX_QUICK_WORKERS);
   // Random faults find the bugs that remain after the official tests, so each part gets some.
   let essential: readonly GradedTest[] = [];
   let budget = new QuickBudget([], testsAtATime);

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import pc from 'picocolors';
@@ -14,7 +15,6 @@ import type { TestStatus } from '../../../../tools/go/course/test-output.ts';
 import { aboutOf } from '../../../../tools/go/build/node-module.ts';
 import { findToolchain, whyNoRaceDetector } from '../../../../tools/go/build/node-toolchain.ts';
 import { UserCodeError } from '../../../../framework/common/user-code-error.ts';
-import { availableCores } from '../../../../framework/loader/workers/node-cores.ts';
 import { ExitCode } from '../../../../framework/definitions/judge/exit-code.ts';
 import { quoted } from '../../../../framework/report/shell-word.ts';
 import { clean, visible } from '../../../../framework/report/fold.ts';
@@ -290,7 +290,7 @@ function sessionFor(
     if (selected === undefined) return [options.seed ?? '1'];
     return options.json === true ? selected : last.failedFirst(test, seedRange({ seeds, count }));
   };
-  const jobs = options.jobs === undefined ? availableCores() : jobsFor(options, Infinity);
+  const jobs = options.jobs === undefined ? availableParallelism() : jobsFor(options, Infinity);
   return { suite, tests, seedsOf, jobs, timeoutMs, isStress, isRaced, isVetted };
 }
 

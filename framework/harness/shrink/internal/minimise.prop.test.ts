@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { hashString } from '../../../../sim/index.ts';
 import { lowest, minimise, type StillFails } from './minimise.ts';
@@ -23,7 +23,7 @@ const without = <T>(list: readonly T[], at: number): T[] => list.filter((_, i) =
 describe('delta debugging', () => {
   test('the result still fails, and passes if any one item is removed', async () => {
     await fc.assert(
-      fc.asyncProperty(lists, fc.nat(), async (items, mood) => {
+      fc.property(lists, fc.nat(), async (items, mood) => {
         const fails = moody(items, mood);
         const left = await minimise(items, asked(fails));
 
@@ -36,7 +36,7 @@ describe('delta debugging', () => {
 
   test('the result keeps the order of the list', async () => {
     await fc.assert(
-      fc.asyncProperty(lists, fc.nat(), async (items, mood) => {
+      fc.property(lists, fc.nat(), async (items, mood) => {
         const left = await minimise(items, asked(moody(items, mood)));
 
         expect(items.filter((item) => left.includes(item))).toEqual(left);
@@ -47,7 +47,7 @@ describe('delta debugging', () => {
 
   test('is deterministic', async () => {
     await fc.assert(
-      fc.asyncProperty(lists, fc.nat(), async (items, mood) => {
+      fc.property(lists, fc.nat(), async (items, mood) => {
         const log: string[] = [];
         const again: string[] = [];
         const left = await minimise(items, asked(moody(items, mood), log));
@@ -62,7 +62,7 @@ describe('delta debugging', () => {
   test('finds a few causes among many items in few trials', async () => {
     const causes = fc.uniqueArray(fc.nat(499), { maxLength: 5 });
     await fc.assert(
-      fc.asyncProperty(causes, fc.integer({ min: 500, max: 5000 }), async (cause, count) => {
+      fc.property(causes, fc.integer({ min: 500, max: 5000 }), async (cause, count) => {
         const items = Array.from({ length: count }, (_, i) => i);
         const log: string[] = [];
         const isThere = (left: readonly number[]): boolean => {
@@ -96,7 +96,7 @@ describe('the lowest number', () => {
 
   test('is the threshold of failure, found by binary search', async () => {
     await fc.assert(
-      fc.asyncProperty(ranges, async (three) => {
+      fc.property(ranges, async (three) => {
         const [least, threshold, value] = three.toSorted((a, b) => a - b) as [
           number,
           number,
@@ -119,7 +119,7 @@ describe('the lowest number', () => {
 
   test('is the original number or a lower one that fails', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.nat(5000), fc.nat(), async (value, mood) => {
+      fc.property(fc.nat(5000), fc.nat(), async (value, mood) => {
         const fails = (lower: number): boolean => hashString(`${mood} ${lower}`) % 3 === 0;
         const found = await lowest(value, 0, async (lower) => fails(lower));
 

@@ -3,11 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { isJson } from './is-json.ts';
 
 describe('isJson', () => {
-  it('is true for every parsed JSON value', () => {
-    fc.assert(fc.property(fc.jsonValue({ maxDepth: 6 }), (value) => isJson(value)));
+  it('is true for every parsed JSON value', async () => {
+    await fc.assert(fc.property(fc.jsonValue({ maxDepth: 6 }), (value) => isJson(value)));
   });
 
-  it('is false for every value that cannot be cloned', () => {
+  it('is false for every value that cannot be cloned', async () => {
     const refuses = (value: unknown): boolean => {
       try {
         structuredClone(value);
@@ -18,7 +18,7 @@ describe('isJson', () => {
     };
     const odd = fc.oneof(fc.func(fc.nat()), fc.constant(Symbol('odd')), fc.jsonValue());
     const tree = fc.object({ values: [odd], maxDepth: 3 });
-    fc.assert(fc.property(tree, (value) => !(isJson(value) && refuses(value))));
+    await fc.assert(fc.property(tree, (value) => !(isJson(value) && refuses(value))));
   });
 
   it('is false for class instances and cyclic values', () => {

@@ -3,7 +3,6 @@ const dgram = require('node:dgram');
 const fs = require('node:fs');
 const http = require('node:http');
 const net = require('node:net');
-const timers = require('node:timers');
 const util = require('node:util');
 const { text } = require('node:stream/consumers');
 const { run, codeOf, event, sleep } = require('./cases.cjs');
@@ -101,16 +100,6 @@ void run({
     log('loop');
     await sleep(1);
     log(Date.now() - start >= 5);
-  },
-  async 'timers on plain objects'(log) {
-    if (timers.enroll === undefined) return;
-    const [kept, removed] = ['kept', 'removed'].map((name) => ({ _onTimeout: () => log(name) }));
-    for (const item of [kept, removed]) {
-      timers.enroll(item, 1);
-      timers.active(item);
-    }
-    timers.unenroll(removed);
-    await sleep(20);
   },
   async 'tracing channels'(log) {
     const tracing = require('node:diagnostics_channel').tracingChannel('traced');

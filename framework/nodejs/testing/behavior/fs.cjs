@@ -34,6 +34,8 @@ void run({
       () => fs.openSync('a/one', 'wx'),
       () => fs.mkdirSync('a'),
       () => fs.rmdirSync('a'),
+      () => fs.rmdirSync('a', { recursive: true }),
+      () => fs.truncateSync(1),
       () => fs.rmdirSync('a/one'),
       () => fs.unlinkSync('a'),
       () => fs.readdirSync('a/one'),

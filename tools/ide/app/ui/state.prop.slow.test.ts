@@ -2,7 +2,7 @@
  * Drives the page's state and the real grader with generated sequences of edits, tests and changes
  * of part. Only the compiler and the simulator are replaced: a file fails the tests that it names.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { OpenTest } from '../../../grade/run-test.ts';
 import type { RunResult } from '../../../../framework/definitions/judge/result.ts';
@@ -149,7 +149,7 @@ test('every result that the page shows as current is true of the current files',
     ]),
   );
   let explained = 0;
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(action, { minLength: 6, maxLength: 14 }),
     async (actions) => {
       const items = new Map<string, string>();
