@@ -157,7 +157,7 @@ describe('an operation without the key that the others have', () => {
     const { history } = parseAnnotatedHistory(text, 'jsonl', register);
     expect(checkOperations(register, history).ambiguity).toMatchObject({
       line: 2,
-      message: /no key/,
+      message: expect.stringMatching(/no key/),
     });
   });
 

@@ -129,7 +129,7 @@ describe('in a property', () => {
     const property = fc.property(plans(lock), async (plan) => {
       expect(await runScenario(lock, plan, wrong)).toPass();
     });
-    const error = await Promise.resolve(await fc.assert(property, { seed: 5 })).then(
+    const error = await fc.assert(property, { seed: 5 }).then(
       () => undefined,
       (reason: unknown) => reason as Error,
     );

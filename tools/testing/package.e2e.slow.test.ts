@@ -28,7 +28,7 @@ test('faultlab/testing can be imported and generates plans', () => {
     import { packs, Registry } from 'faultlab/scenarios';
     import { overSeeds, plans } from 'faultlab/testing';
     const scenario = new Registry(packs).scenario('kv/chaos');
-    const [plan] = fc.sample(plans(scenario), 1);
+    const [plan] = await fc.sample(plans(scenario), { numRuns: 1 });
     const { verdict } = await overSeeds(scenario, { seeds: 3 });
     console.log(plan.scenario, verdict);`;
   // Run the program in the package's folder, so that it can import the package by name.
