@@ -148,7 +148,7 @@ export class LineReader {
       if (reportedFailure !== undefined)
         Object.assign(operation.metadata as object, { reportedFailure });
     } else if (reportedFailure !== undefined) {
-      return this.writes.failedWrite(operation, reportedFailure);
+      return this.writes.failedWrite(operation, reportedFailure, line.fields['output']);
     } else if (!this.isOfRun) this.writes.noteWrite(line, shape);
     return read;
   }

@@ -4,6 +4,7 @@ import type { Operation } from '../history/operation.ts';
 import { shown } from '../model/excerpt.ts';
 import { isRecord, type OperationShape } from '../model/shape.ts';
 import { isAcknowledgement } from '../reading/acknowledgement.ts';
+import { statesSuccess } from '../reading/reported-failure.ts';
 import type { HistoryWarning } from './annotated-history.ts';
 import type { ReadOperation } from './history-line.ts';
 import type { JsonLine } from './json-fields.ts';
@@ -43,10 +44,18 @@ export class WriteOutcomes {
    * Returns a write whose line reports a failure as a failed or a pending operation. If the meaning
    * of the failure is uncertain, the write keeps it in its metadata, and the check decides.
    */
-  failedWrite(operation: Operation<unknown, unknown>, failure: unknown): ReadOperation {
+  failedWrite(
+    operation: Operation<unknown, unknown>,
+    failure: unknown,
+    output: unknown,
+  ): ReadOperation {
     const outcome = outcomeOfFailure(failure);
     if (outcome === undefined) {
-      const metadata = { ...(operation.metadata as object), reportedFailure: failure };
+      const metadata = {
+        ...(operation.metadata as object),
+        reportedFailure: failure,
+        statesSuccess: statesSuccess(output),
+      };
       return { operation: { ...operation, output: undefined, metadata }, counts: true };
     }
     this.readings.add(

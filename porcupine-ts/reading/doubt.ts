@@ -38,6 +38,8 @@ export interface Evidence extends Pick<RecordedOperation, 'undefinedFrom' | 'gav
   readonly invokedUs?: number;
   /** The field, in the output or next to it, that reports a failure which the model ignores. */
   readonly reportedFailure?: unknown;
+  /** True if the output of a write with a `reportedFailure` also states a success. */
+  readonly statesSuccess?: boolean;
 }
 
 export function evidenceOf({ metadata }: Pick<AnyOperation, 'metadata'>): Evidence {
@@ -77,13 +79,26 @@ export function unreadMessage(operation: Described, unread: UnreadResult): strin
   return `${describeUnread(unread)}. ${remedy}`;
 }
 
-export function failedWriteMessage(operation: Described, failure: unknown): string {
+/** @param meansSuccess - true if the stricter reading is that the write took effect */
+export function failedWriteMessage(
+  operation: Described,
+  failure: unknown,
+  meansSuccess: boolean,
+): string {
   const [none, maybe] = isOfRun(operation)
-    ? ['Return NO_EFFECT', 'NO_ANSWER']
-    : ['Record the error "rejected"', '"timeout"'];
+    ? ['NO_EFFECT', 'NO_ANSWER']
+    : ['the error "rejected"', '"timeout"'];
+  const remedy = `${none} if it had none, or ${maybe} if it may have one`;
+  const verb = isOfRun(operation) ? 'Return' : 'Record';
+  if (meansSuccess) {
+    return (
+      `the result of ${shown(operation.input)} may mean success or the failure ${shown(failure)}, ` +
+      `and the history does not pass if it means success. ${verb} true if it had an effect, ${remedy}`
+    );
+  }
   return (
     `${shown(operation.input)} reports the failure ${shown(failure)}, but the history does not ` +
-    `pass if such writes had no effect. ${none} if it had none, or ${maybe} if it may have one`
+    `pass if such writes had no effect. ${verb} ${remedy}`
   );
 }
 

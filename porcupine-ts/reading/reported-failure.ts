@@ -34,7 +34,8 @@ export function failureIn(output: unknown, used: Fields): unknown {
     // For a read, ErrNoKey repeats what its empty value says.
     if (value === 'ErrNoKey' && 'value' in used && !output['value']) continue;
     // An explicit status wins over a flag, which may be a setting.
-    if (TIMEOUT_FLAG.test(name) && isStatedSuccess(output)) continue;
+    if (TIMEOUT_FLAG.test(name) && statesSuccess({ status: output['status'] ?? output['outcome'] }))
+      continue;
     const code = name === 'status' ? statusCodeOf(value) : undefined;
     if (code === undefined ? reportsFailure(name, value) : code >= 400)
       return { [name]: code ?? value };
@@ -63,11 +64,14 @@ export function statusCodeOf(status: unknown): number | undefined {
   return digits ? Number(digits[0]) : undefined;
 }
 
-function isStatedSuccess({ status, outcome }: Fields): boolean {
-  return Boolean(status ?? outcome) && isAcknowledgement(status ?? outcome);
+/** Returns true if a result has a field such as `ok: true` or `status: "OK"`. */
+export function statesSuccess(output: unknown): boolean {
+  const { ok, success, status, outcome } = Object(output) as Fields;
+  return [ok, success, status, outcome].some((one) => Boolean(one) && isAcknowledgement(one));
 }
 
 function reportsFailure(name: string, value: unknown): boolean {
+  if (Array.isArray(value) && value.length === 0) return false;
   return ERROR_FIELD.test(name)
     ? Boolean(value) && (value === true || !isAcknowledgement(value))
     : STATUS_FIELD.test(name) && isFailureStatus(value);

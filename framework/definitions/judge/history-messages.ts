@@ -19,7 +19,7 @@ const STOP_REASONS: Readonly<Record<NonNullable<LevelResult['reason']>, string>>
   time: 'the search reached --timeout',
   aborted: 'the search was aborted',
   unreadable: 'a completed operation could not be checked',
-  ambiguous: 'the verdict depends on how a line of the file is read',
+  ambiguous: 'the verdict depends on how the history is read',
   duplicates: 'a read returned a value that was written twice, so it may have seen either write',
   untimed: 'the history has no :invoke events, so its real-time order is unknown',
 };
