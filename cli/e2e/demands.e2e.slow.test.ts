@@ -208,6 +208,15 @@ const PROGRAMS: readonly ProgramRow[] = [
     only: [...OF_SEEDS, 'runScenario of seeds', 'overSeeds', 'testProperty'],
   },
   {
+    topic: 'fault',
+    title: 'a named fault after the end',
+    scope: 'run',
+    message: /"crash server@9s" had no effect; change its time/,
+    wrong: { flags: '--crash server@9s' },
+    right: { flags: '--crash server@1ms..2ms' },
+    only: ['run', 'sweep', 'a searched seed', 'a searched sweep'],
+  },
+  {
     topic: 'saved fault',
     title: 'a fault of a renamed method',
     scope: 'run',
