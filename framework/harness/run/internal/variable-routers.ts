@@ -12,11 +12,15 @@ import type {
 } from '../watched-module.ts';
 import { matchesSnapshot, snapshotOf, type Snapshot } from './snapshot.ts';
 
-/** Returns the user of a variable. The test is `run`, a check or an invariant. */
+/**
+ * Returns the user of a variable. The test is `run`, a check or an invariant. Until anything has
+ * happened, the test only prepares the run, as `setup` does.
+ */
 function userIn(world: World): RunningNode | 'setup' | 'test' {
   if (world.kernel.event === 0) return 'setup';
   const node = runningNode();
-  return node === undefined || node.env.id === TESTER || isScenarioCallback() ? 'test' : node;
+  if (node !== undefined && node.env.id !== TESTER && !isScenarioCallback()) return node;
+  return world.now() + world.network.counters.messages + world.crashes === 0 ? 'setup' : 'test';
 }
 
 function isClient({ env, run }: RunningNode): boolean {
@@ -46,8 +50,7 @@ export class VariableUses implements VariableRouter {
     if (isClient(user)) this.ofClients.add(variable);
     if (user.env.incarnation === 1) return variable;
     const used = this.restarted.get(user) ?? this.restarted.set(user, new Set()).get(user)!;
-    const isNew = !used.has(variable) && this.isMemoryOf(user, variable);
-    if (isNew && !matchesSnapshot(variable.value, variable.initial))
+    if (!used.has(variable) && !matchesSnapshot(variable.value, variable.initial))
       this.changed.set(variable, [...(this.changed.get(variable) ?? []), user]);
     used.add(variable);
     return variable;
@@ -64,6 +67,13 @@ export class VariableUses implements VariableRouter {
   /** Returns the variables on whose survival the run may have relied. */
   suspects(): SharedVariable[] {
     return [...this.changed.keys()].filter((variable) => this.findersOf(variable).length > 0);
+  }
+
+  /** Returns the data that a restarted node has found changed, but that no crash resets. */
+  spared(): SharedVariable[] {
+    return [...this.changed.keys()].filter(
+      (one) => one.initial.objects !== undefined && this.findersOf(one).length === 0,
+    );
   }
 
   /** Returns the names of the restarted nodes that may have found a variable of theirs changed. */
@@ -115,7 +125,7 @@ export class NewProcesses implements VariableRouter {
     this.world = world;
     this.isReset = (node, one) =>
       node.env.incarnation > 1 &&
-      uses.isMemoryOf(node, one) &&
+      (uses.isMemoryOf(node, one) || isUnchangedCode(one)) &&
       !this.ofSetup.has(one) &&
       !isKept(one);
     this.shared = evaluate();
@@ -150,6 +160,11 @@ export class NewProcesses implements VariableRouter {
     }
     this.beforeSetup.clear();
   }
+}
+
+/** A new process needs its own classes, even those that the test uses, or `instanceof` would fail. */
+function isUnchangedCode({ value, initial }: SharedVariable): boolean {
+  return typeof value === 'function' && matchesSnapshot(value, initial);
 }
 
 /** Returns true if a value and its copy have no object in common. */
