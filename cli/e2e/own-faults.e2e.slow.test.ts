@@ -36,6 +36,8 @@ const sweep = (args: string): ReturnType<typeof run> =>
 /** Holds unless a fault is added. */
 const COUNTS_ONCE = "t.expect('counts once', (await add()) === 1);";
 
+const CALL = "await t.call('s', 'add', null);";
+
 const OPTIONS = ['--latency 5ms', '--pause s@0ms..1ms', '--vary disk=lossy,torn'];
 
 describe('an option changes only what it names', () => {
@@ -55,7 +57,7 @@ describe('an option changes only what it names', () => {
   });
 
   test('a row has the seeds of its own sweep, and says if it is not searched', async () => {
-    const script = "async run(t) { await t.clientsDone(); t.restart('s'); },";
+    const script = `async run(t) { await t.clientsDone(); t.restart('s'); ${CALL} },`;
     const scripted = scenario(script, COUNTS_ONCE);
     const compare = async (file: string): Promise<string> =>
       (await run(`sweep ${file} --vary disk=lossy --jobs 1 --bail`, { cwd })).out;
@@ -102,12 +104,16 @@ describe('a scenario whose script', () => {
   const script = (body: string): string => `async run(t) { await t.clientsDone(); ${body} },`;
 
   test.each([
-    ['injects a fault is not searched', script("t.restart('s');"), true],
-    ['sets autoFaults is searched', `autoFaults: {}, ${script("t.restart('s');")}`, false],
-    ['restarts after heal is searched', script("t.heal(); t.restart('s');"), false],
+    ['calls after a fault is not searched', script(`t.restart('s'); ${CALL}`), true],
+    ['asserts after it is not searched', script("t.restart('s'); t.expect('up', true);"), true],
+    ['calls around it is not searched', script(`${CALL} t.restart('s'); t.heal(); ${CALL}`), true],
+    ['sets autoFaults is searched', `autoFaults: {}, ${script(`t.restart('s'); ${CALL}`)}`, false],
+    ['ends with a fault is searched', script(`${CALL} t.restart('s');`), false],
+    ['calls only after heal is searched', script(`t.restart('s'); t.heal(); ${CALL}`), false],
+    ['restarts after heal is searched', script(`${CALL} t.heal(); t.restart('s'); ${CALL}`), false],
     [
       'restarts after keepHealthy is searched',
-      script("t.keepHealthy(['s']); t.restart('s');"),
+      script(`${CALL} t.keepHealthy(['s']); t.restart('s'); ${CALL}`),
       false,
     ],
   ])('%s', async (_, fields, passes) => {

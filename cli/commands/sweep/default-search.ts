@@ -4,7 +4,7 @@ import type { Runs } from '../../runs.ts';
 
 /**
  * Returns true if a sweep searches for faults without being asked to. Only a run shows whether a
- * script injects its own, so this runs the first seed of the whole sweep, which all shards share.
+ * script checks its own, so this runs the first seed of the whole sweep, which all shards share.
  */
 export async function searchesByDefault(runs: Runs, { whole }: SweepJob): Promise<boolean> {
   if (runs.info.isSearched !== true) return false;

@@ -104,7 +104,7 @@ export interface UntriedFaults {
   readonly off: readonly AutoFaultKind[];
   /** True if no unsynced write is lost, because the user has chosen the disk profile `perfect`. */
   readonly isDiskPerfect: boolean;
-  /** True if there is no search by default, because the scenario's script injects faults. */
+  /** True if there is no search by default, because the scenario's script checks its own faults. */
   readonly isScripted?: boolean | undefined;
 }
 
