@@ -46,11 +46,17 @@ const currentBuild = './tools/test-support/current-build.ts';
 const testTimeout = 600_000;
 
 /**
- * The options of most projects. With 0 workers, a project follows the run's `--maxWorkers`. Without
- * isolation, the files of a thread share one module graph. This is five times faster with a hundred
- * files, and it exposes modules that keep state between runs.
+ * The options of most projects. Without isolation, the files of a thread share one module graph.
+ * This is five times faster with a hundred files, and it exposes modules that keep state between
+ * runs.
  */
-const common = { testTimeout, maxWorkers: 0, isolate: false, exclude: GENERATED };
+const common = {
+  testTimeout,
+  // By default vitest leaves one core idle, which is half of a small machine.
+  maxWorkers: '100%',
+  isolate: false,
+  exclude: GENERATED,
+};
 
 // Simulations create many short-lived objects, so a larger young generation (in MB) saves GC time.
 setFlagsFromString('--min-semi-space-size=16');
@@ -65,14 +71,13 @@ const config = defineConfig({
       './tools/test-support/cost-reporter.ts',
       ...(process.env['GITHUB_ACTIONS'] === 'true' ? ['github-actions'] : []),
     ],
-    // By default vitest leaves one core idle, which is half of a small machine.
-    maxWorkers: '100%',
     // Hooks start processes and run simulations too, so the default of 10 s is too short.
     hookTimeout: testTimeout,
     setupFiles: [currentBuild, './tools/test-support/setup.ts', './tools/test-support/costs.ts'],
     projects: [
       {
         // A user's tests and regressions run on the built package, without our fixed seeds.
+        extends: false,
         test: {
           ...common,
           name: 'own',
@@ -86,7 +91,6 @@ const config = defineConfig({
         },
       },
       {
-        extends: true,
         test: {
           ...common,
           name: 'unit',
@@ -95,7 +99,6 @@ const config = defineConfig({
         },
       },
       {
-        extends: true,
         test: {
           ...common,
           name: 'rest',
@@ -105,7 +108,6 @@ const config = defineConfig({
         },
       },
       {
-        extends: true,
         test: {
           ...common,
           name: 'slow',
@@ -115,7 +117,6 @@ const config = defineConfig({
         },
       },
       {
-        extends: true,
         test: {
           ...common,
           name: 'browser',
@@ -126,7 +127,6 @@ const config = defineConfig({
         },
       },
       {
-        extends: true,
         test: {
           ...common,
           name: 'deep',
