@@ -182,7 +182,7 @@ function Notation(): VNode {
       <p>
         You can also paste what Faultlab, Jepsen, Maelstrom or Porcupine's tests recorded, or your
         own JSON or CSV with one operation per line. The manual describes{' '}
-        <a href="docs/checker.html#file-format">the formats</a> and{' '}
+        <a href="docs/formats.html#histories">the formats</a> and{' '}
         <a href="docs/consistency.html">the levels</a>. The check runs in your browser, and nothing
         is sent anywhere.
       </p>
