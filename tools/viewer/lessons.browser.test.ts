@@ -96,9 +96,9 @@ describePages('a lesson', (pages) => {
   });
 
   test('on Figure 8 shows the five panels of the paper, by keyboard alone', async () => {
-    const page = await open('lesson=figure-8&step=1');
+    const page = await open('lesson=figure-8');
     const seen: (string | null)[] = [];
-    for (const step of figure8.steps.slice(figure8.steps.indexOf(figureSteps[0]!))) {
+    for (const step of figure8.steps) {
       await waitForStep(page, figure8, step);
       expect(await page.locator('.answer').count()).toBe(0);
       if (step.ask) await page.locator('.options button').first().press('Enter');
