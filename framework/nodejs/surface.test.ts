@@ -1,7 +1,7 @@
 /**
  * Goes through all globals, modules and exports of the running Node.js. Each must be simulated,
- * refused, or listed here as pure. CI runs this on every supported version, so that an addition to
- * Node.js cannot reach the host's clock, randomness, files or network unnoticed.
+ * refused, or listed here as pure. An addition to Node.js therefore
+ * cannot reach the host's clock, randomness, files or network unnoticed.
  */
 import { execFileSync } from 'node:child_process';
 import { builtinModules, createRequire } from 'node:module';
@@ -31,7 +31,7 @@ const ALLOW_LISTED = /^(async_hooks|crypto|fs|http|net|perf_hooks|util|v8|worker
 
 /** The pure functions of the other modules. */
 const PURE_EXPORTS: Readonly<Record<string, string>> = {
-  buffer: 'transcode isUtf8 isAscii btoa atob Blob resolveObjectURL',
+  buffer: 'transcode isUtf8 isAscii isLatin1 btoa atob Blob resolveObjectURL',
   events:
     'addAbortListener once on getEventListeners getMaxListeners setMaxListeners init ' +
     'listenerCount EventEmitter EventEmitterAsyncResource',

@@ -92,8 +92,9 @@ export function failedWriteMessage(
   const verb = isOfRun(operation) ? 'Return' : 'Record';
   if (meansSuccess) {
     return (
-      `the result of ${shown(operation.input)} may mean success or the failure ${shown(failure)}, ` +
-      `and the history does not pass if it means success. ${verb} true if it had an effect, ${remedy}`
+      `the result of ${shown(operation.input)} may mean success or the failure ` +
+      `${shown(failure)}, and the history does not pass if it means success. ` +
+      `${verb} true if it had an effect, ${remedy}`
     );
   }
   return (

@@ -4,7 +4,7 @@ import { strictPrefix } from '../../framework/definitions/define/strict-values.t
 import { hashString } from '../../sim/kernel/digest.ts';
 import { stateHash } from './state-hash.ts';
 
-test('each state of a growing log has the hash of its JSON, which saved plans contain', async () => {
+test('each state of a growing log has the hash of its JSON, as in saved plans', async () => {
   const command = fc.oneof(fc.string(), fc.string({ unit: 'binary' }), fc.integer());
   const steps = fc.array(fc.tuple(fc.nat(3), fc.array(command, { maxLength: 3 })));
   await fc.assert(

@@ -26,7 +26,7 @@ function dependsOn(file: string, ops: readonly Operation[]): Operation[] {
   }, []);
 }
 
-test('a file depends on the operations on its name and on names that later renames connect', async () => {
+test('a file depends on the operations on its name and on names linked by renames', async () => {
   let beyondItsName = 0;
   await fc.assert(
     fc.property(

@@ -31,7 +31,7 @@ function ordersOf(ids: readonly number[]): number[][] {
   return [[], ...ids.flatMap(startingWith)];
 }
 
-test('no order proves an illegal history, and an order of the writes proves a legal one', async () => {
+test('no order proves an illegal history, and an order of writes proves a legal one', async () => {
   const verdicts = (await fc.sample(histories, { seed: 1, numRuns: 300 })).map((history) => {
     const finding = linearizable(bankModel).judge({ history } as unknown as FinishedRun, {});
     const isLegal = finding === undefined;

@@ -45,7 +45,7 @@ const kept = (now: number, next: number, { seenBy, keptUntil, leftBy, refusals }
 const written = (next: number, { writers }: VersionSummary): boolean =>
   writers.calls.some((call, index) => call <= next && next <= writers.lasts[index]!);
 
-test('computes exactly the creation times that the constraints allow for each version', async () => {
+test('computes exactly the creation times that the constraints allow per version', async () => {
   // List every time at which a version could be created. No operation starts or ends after
   // `LAST_GAP`, so all later times are equivalent and it is enough to include one of them.
   const candidates = Array.from({ length: LAST_GAP + 2 }, (_, index) => index);

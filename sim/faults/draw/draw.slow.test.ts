@@ -89,7 +89,7 @@ test('a rolling restart takes every node down once, one at a time', () => {
   times.slice(1).forEach(([atMs], i) => expect(atMs).toBeGreaterThanOrEqual(times[i]![1]));
 });
 
-test('a swizzle-clog clogs half of the nodes one by one, then unclogs them in random order', async () => {
+test('a swizzle-clog clogs half of the nodes in turn, and unclogs in random order', async () => {
   await fc.assert(
     fc.property(seeds, (seed) => {
       const actions = swizzleClog(streamOf(seed), 'z', nodes, window);

@@ -162,7 +162,7 @@ export class NewProcesses implements VariableRouter {
   }
 }
 
-/** A new process needs its own classes, even those that the test uses, or `instanceof` would fail. */
+/** A new process needs its own classes, even if the test uses them, or `instanceof` would fail. */
 function isUnchangedCode({ value, initial }: SharedVariable): boolean {
   return typeof value === 'function' && matchesSnapshot(value, initial);
 }
