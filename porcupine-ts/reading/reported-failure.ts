@@ -34,8 +34,8 @@ export function failureIn(output: unknown, used: Fields): unknown {
     // For a read, ErrNoKey repeats what its empty value says.
     if (value === 'ErrNoKey' && 'value' in used && !output['value']) continue;
     // An explicit status wins over a flag, which may be a setting.
-    if (TIMEOUT_FLAG.test(name) && statesSuccess({ status: output['status'] ?? output['outcome'] }))
-      continue;
+    const status = output['status'] ?? output['outcome'];
+    if (TIMEOUT_FLAG.test(name) && Boolean(status) && isAcknowledgement(status)) continue;
     const code = name === 'status' ? statusCodeOf(value) : undefined;
     if (code === undefined ? reportsFailure(name, value) : code >= 400)
       return { [name]: code ?? value };
@@ -64,10 +64,13 @@ export function statusCodeOf(status: unknown): number | undefined {
   return digits ? Number(digits[0]) : undefined;
 }
 
-/** Returns true if a result has a field such as `ok: true` or `status: "OK"`. */
+/** Returns true if a result has a field such as `ok: true` or `status: 200`. */
 export function statesSuccess(output: unknown): boolean {
-  const { ok, success, status, outcome } = Object(output) as Fields;
-  return [ok, success, status, outcome].some((one) => Boolean(one) && isAcknowledgement(one));
+  return Object.entries(Object(output) as Fields).some(([name, value]) => {
+    if (name === 'status' && /^2\d\d$/.test(String(statusCodeOf(value)))) return true;
+    const isYes = value === 1 ? /^(ok|success)$/i.test(name) : value && isAcknowledgement(value);
+    return Boolean(isYes) && (name === 'outcome' || STATUS_FIELD.test(name));
+  });
 }
 
 function reportsFailure(name: string, value: unknown): boolean {

@@ -168,6 +168,7 @@ describe('the results of one client', () => {
     ['an empty list of failures that is lost', 'violation', failing({ ok: true, failed: [] }, 'a')],
     ['a success with a failure that is read', 'pass', failing({ ok: true, failed: 1 }, 'b')],
     ['a success with a failure that is lost', 'unknown', failing({ ok: true, failed: 1 }, 'a')],
+    ['that with an HTTP status', 'unknown', failing({ status: 200, failed: 1 }, 'a')],
     ['a read without a result', 'unknown', [write('a'), read('a'), [{ op: 'read' }, undefined]]],
     ['that read in a custom model', 'unknown', [write('a'), [{ op: 'read' }, undefined]], custom],
     ['a write without a result', 'pass', [[write('a')[0], undefined], read('a')]],
@@ -227,6 +228,8 @@ describe('the results of one client', () => {
     ['a flag that is lost', 'violation', [write('a'), write(false, false), read('a')]],
     ['the old flag, and is read', 'pass', [write(false), write(true, false), read(true)]],
     ['the old word, and is lost', 'unknown', [write('info'), write('b', 'info'), read('info')]],
+    ['the old job, and is read', 'pass', [write(job), write('b', { ...job }), read('b')]],
+    ['the old job, and is lost', 'unknown', [write(job), write('b', { ...job }), read(job)]],
     ['a job that is read', 'pass', [write(job, { ...job, version: 2 }), read(job)]],
     ['a job next to an error', 'pass', [write(job, { ...job, error: 'timeout' }), read(null)]],
   ])('a write that repeats %s: %s', async (_, verdict, calls) => {

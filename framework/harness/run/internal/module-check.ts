@@ -65,7 +65,7 @@ async function judgeRepetition(
   if (control.run.result.verdict !== 'pass')
     return { gap: 'the run fails whenever it is repeated' };
   if (verdict !== 'crash' && behaviourOf(real) === behaviourOf(control))
-    return { gap: 'that changes no node, but data that the checks read' };
+    return { gap: 'resetting it changes only data that the checks read' };
 
   const suspects = uses.suspects().filter((one) => !real.router.ofSetup.has(one));
   const culprit = await findCulprit(repeat, suspects);

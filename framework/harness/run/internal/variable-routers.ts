@@ -13,8 +13,8 @@ import type {
 import { matchesSnapshot, snapshotOf, type Snapshot } from './snapshot.ts';
 
 /**
- * Returns the user of a variable. The test is `run`, a check or an invariant. Until anything has
- * happened, the test only prepares the run, as `setup` does.
+ * Returns the user of a variable. The test is `run`, a check or an invariant. Before the first
+ * message, crash or step of the clock, the test only prepares the run, as `setup` does.
  */
 function userIn(world: World): RunningNode | 'setup' | 'test' {
   if (world.kernel.event === 0) return 'setup';
@@ -62,6 +62,17 @@ export class VariableUses implements VariableRouter {
    */
   isMemoryOf(node: RunningNode, variable: SharedVariable): boolean {
     return !this.ofTest.has(variable) && (!this.ofClients.has(variable) || isClient(node));
+  }
+
+  /**
+   * Returns true for a class that a new process needs for itself even if the test uses it. For
+   * `instanceof` to work, a class stays with its instances, so it is shared if the test holds one.
+   */
+  isOwnClass({ value, initial }: SharedVariable): boolean {
+    if (typeof value !== 'function' || value.prototype === undefined) return false;
+    const isInstance = (one: SharedVariable): boolean => one.value instanceof value;
+    const isShared = [...this.ofTest, ...this.ofClients].some(isInstance);
+    return !isShared && matchesSnapshot(value, initial);
   }
 
   /** Returns the variables on whose survival the run may have relied. */
@@ -125,7 +136,7 @@ export class NewProcesses implements VariableRouter {
     this.world = world;
     this.isReset = (node, one) =>
       node.env.incarnation > 1 &&
-      (uses.isMemoryOf(node, one) || isUnchangedCode(one)) &&
+      (uses.isMemoryOf(node, one) || uses.isOwnClass(one)) &&
       !this.ofSetup.has(one) &&
       !isKept(one);
     this.shared = evaluate();
@@ -160,11 +171,6 @@ export class NewProcesses implements VariableRouter {
     }
     this.beforeSetup.clear();
   }
-}
-
-/** A new process needs its own classes, even if the test uses them, or `instanceof` would fail. */
-function isUnchangedCode({ value, initial }: SharedVariable): boolean {
-  return typeof value === 'function' && matchesSnapshot(value, initial);
 }
 
 /** Returns true if a value and its copy have no object in common. */
