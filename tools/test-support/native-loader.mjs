@@ -16,7 +16,8 @@ mkdirSync(folder, { recursive: true });
 /** The resolve hook. Vitest imports a file by its path, in which Node would decode a `%`. */
 export function resolve(specifier, context, next) {
   const isPath = specifier.startsWith('/') && specifier.includes('%');
-  return next(isPath ? pathToFileURL(specifier).href : specifier, context);
+  const isImport = context.conditions.includes('import');
+  return next(isPath && isImport ? pathToFileURL(specifier).href : specifier, context);
 }
 
 /** The load hook, which compiles TypeScript. */
