@@ -244,6 +244,7 @@ describe('code that hangs', () => {
   });
 
   test.each([
+    ['in small arrays', 'new Array(1000).fill(0)'],
     ['in many arrays', 'new Array(100_000).fill(all.length + 0.5)'],
     // V8 would abort the whole process if one of these allocations did not fit.
     ['in large arrays', 'new Array(10_000_000).fill(all.length + 0.5)'],

@@ -8,6 +8,8 @@ import { cachedDataVersionTag } from 'node:v8';
 
 const require = createRequire(import.meta.url);
 const { stdout, stderr } = process;
+// The loader sets a flag of V8, which is part of the tag.
+require('../../dist/cli/load.js');
 const cacheTag = cachedDataVersionTag();
 
 // Vitest already uses every core, and each further worker of a command would load and compile the

@@ -3,6 +3,7 @@ import { createRequire } from 'node:module';
 import { extname } from 'node:path';
 import { setImmediate } from 'node:timers';
 import { fileURLToPath } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
 import { threadId, Worker } from 'node:worker_threads';
 import type * as esbuild from 'esbuild';
 import { leaveAllGuards, type Host, type World } from '../../sim/index.ts';
@@ -131,6 +132,8 @@ function supervise<T>(
 
 /** Resolves once the watcher is running, because code could fill the heap before that. */
 function startWatcher(): Promise<void> {
+  // V8's unrolling can remove the check for interrupts from a loop.
+  setFlagsFromString('--no-turboshaft-loop-unrolling');
   // A test runner may load this module several times in one thread.
   const key = `faultlab.interrupt.${realTimeMs()}`;
   const handler = `globalThis[Symbol.for('${key}')]`;
