@@ -138,7 +138,6 @@ describe('a seed that does not repeat', () => {
 
     expect([await verdictOf(counter), await verdictOf(counter)]).toEqual(['pass', 'crash']);
     expect(warn.mock.calls.join(' ').match(/meant for one run/g)).toHaveLength(1);
-    expect(await verdictOf(() => randomBytes(8).toString('hex'))).toBe('crash');
   });
 
   test('is off under a debugger, which would stop at each breakpoint twice', async () => {

@@ -85,16 +85,16 @@ export async function runRepeatably(
   if (!(repeat ?? isDefault)) return first;
   // Let the host's clock advance, so that code that reads it sees another value.
   await new Promise((resolve) => setTimeout(resolve, 2));
-  const { result, used, drewRandom } = await watchingResources(() => execute(true));
+  const { result, used } = await watchingResources(() => execute(true));
   if (used === undefined && result.digest === digest) return first;
   own.hasDiffered = true;
-  const cause = drewRandom ? 'real randomness' : 'a real clock, real randomness, or earlier state';
+  const cause = 'a real clock, real randomness, or earlier state';
   const difference = `two runs of seed ${seed} differ, because the code uses ${cause}`;
   const reason = `${used?.message ?? difference}. ${ADVICE}`;
   // A mock may hold state on purpose, and be meant for one run. That cannot be distinguished from a
   // leak until the test uses the mock again.
   const mayBeSingleUse = code.length > 0 && own.runs === 1 && repeat === undefined;
-  if (used !== undefined || drewRandom || !mayBeSingleUse) {
+  if (used !== undefined || !mayBeSingleUse) {
     return { ...first, result: asLeak(first.result, reason, used?.stack) };
   }
   process.emitWarning(
@@ -113,14 +113,12 @@ function withAdvice(run: Run): Run {
 
 async function watchingResources(
   execute: () => Promise<Run>,
-): Promise<{ result: RunResult; used: Error | undefined; drewRandom: boolean }> {
-  let drewRandom = false;
+): Promise<{ result: RunResult; used: Error | undefined }> {
   let used: Error | undefined;
   const hook = createHook({
     init(_id, type) {
       if (used !== undefined || type === 'PROMISE' || type === 'TickObject') return;
       const node = runningNode();
-      drewRandom ||= node !== undefined && type === 'RANDOMBYTESREQUEST';
       const [, name] = RESOURCES.find(([pattern]) => pattern.test(type)) ?? [];
       if (node === undefined || name === undefined) return;
       const error = new Error(`node ${node.env.id}#${node.env.incarnation} started ${name}`);
@@ -133,7 +131,7 @@ async function watchingResources(
     },
   }).enable();
   try {
-    return { result: (await execute()).result, used, drewRandom };
+    return { result: (await execute()).result, used };
   } finally {
     hook.disable();
   }
