@@ -35,7 +35,7 @@ describe('a command prints what the page shows', () => {
     (line, text) => {
       const main = path.join(root, 'dist', 'cli', 'main.js');
       const command = line.replace('npx faultlab', `"${process.execPath}" "${main}"`);
-      const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: '' };
+      const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined };
       const { stdout } = spawnSync('sh', ['-c', `${command} 2>&1`], {
         cwd: folder,
         env,

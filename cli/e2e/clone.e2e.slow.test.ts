@@ -59,7 +59,7 @@ function start(
   line: string,
   more: NodeJS.ProcessEnv = {},
 ): { child: ChildProcess; output: Output } {
-  const env = { ...process.env, FORCE_COLOR: '', NO_COLOR: '1', FAULTLAB_NO_SHRINK: '0' };
+  const env = { ...process.env, FORCE_COLOR: undefined, NO_COLOR: '1', FAULTLAB_NO_SHRINK: '0' };
   const child = spawn(process.execPath, line.split(' '), { cwd: root, env: { ...env, ...more } });
   onTestFinished(() => void child.kill());
   const output = { out: '', err: '' };

@@ -40,7 +40,7 @@ export const SHRINKING: NodeJS.ProcessEnv = { FAULTLAB_NO_SHRINK: '0' };
 /** Returns an environment without colours or a terminal width. */
 const plainEnv = (): NodeJS.ProcessEnv => ({
   ...process.env,
-  FORCE_COLOR: '',
+  FORCE_COLOR: undefined,
   NO_COLOR: '1',
   COLUMNS: '',
 });

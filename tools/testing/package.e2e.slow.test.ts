@@ -18,7 +18,7 @@ function node(cwd: string, ...args: string[]): { status: number | null; stdout: 
   return spawnSync(process.execPath, args, {
     cwd,
     encoding: 'utf8',
-    env: { ...process.env, FORCE_COLOR: '', NO_COLOR: '1' },
+    env: { ...process.env, FORCE_COLOR: undefined, NO_COLOR: '1' },
   });
 }
 

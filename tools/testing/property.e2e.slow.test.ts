@@ -25,7 +25,7 @@ function copyExample(name: string, from: string = '', to: string = ''): void {
 }
 
 function node(...args: string[]): { code: number | null; text: string } {
-  const env = { ...process.env, FORCE_COLOR: '', NO_COLOR: '1', FAULTLAB_HANG_MS: '1000' };
+  const env = { ...process.env, FORCE_COLOR: undefined, NO_COLOR: '1', FAULTLAB_HANG_MS: '1000' };
   const options = { cwd: folder, encoding: 'utf8', env } as const;
   const { status, stdout, stderr } = spawnSync(process.execPath, args, options);
   return { code: status, text: stdout + stderr };

@@ -8,7 +8,7 @@ import { coverageObstacle } from './node-vitest-coverage.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const VITEST = 'node_modules/vitest/vitest.mjs';
-const env = { ...process.env, FORCE_COLOR: '', NO_COLOR: '1', FAULTLAB_MEMORY_MB: '100' };
+const env = { ...process.env, FORCE_COLOR: undefined, NO_COLOR: '1', FAULTLAB_MEMORY_MB: '100' };
 
 const STORE = `export const store = (env) => env.serve({ put: () => 'ok' });`;
 
