@@ -16,7 +16,7 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/ports.ts',
     'raft/server.ts',
   ],
-  hash: '330b57b81d5b',
+  hash: 'ed8f757bb7ef',
 };
 
 /** A service sees Raft's changes of leader, but none of its other steps. */
