@@ -20,28 +20,32 @@ test('a step without changes waits for earlier steps', () => {
 
 test('steps are released once and in order, when all earlier ones are durable', async () => {
   const steps = fc.array(fc.boolean(), { maxLength: 12 });
-  const property = fc.property(steps, fc.iterator(fc.nat(11)), (written, order) => {
-    const outbox = new Outbox();
-    const released: number[] = [];
-    const waiting = new Map<number, () => void>();
-    written.forEach((isWritten, step) => {
-      if (isWritten)
-        waiting.set(
-          step,
-          outbox.addUnwritten(() => released.push(step)),
-        );
-      else outbox.add(() => released.push(step));
-    });
-    for (;;) {
-      const first = Math.min(...waiting.keys(), written.length);
-      expect(released).toEqual([...written.keys()].slice(0, first));
-      const open = [...waiting.keys()];
-      if (open.length === 0) break;
-      const next = open[order.next().value! % open.length]!;
-      waiting.get(next)!();
-      waiting.delete(next);
-    }
-  });
+  const property = fc.property(
+    steps,
+    fc.iterator(fc.nat(11), { minLength: Infinity }),
+    (written, order) => {
+      const outbox = new Outbox();
+      const released: number[] = [];
+      const waiting = new Map<number, () => void>();
+      written.forEach((isWritten, step) => {
+        if (isWritten)
+          waiting.set(
+            step,
+            outbox.addUnwritten(() => released.push(step)),
+          );
+        else outbox.add(() => released.push(step));
+      });
+      for (;;) {
+        const first = Math.min(...waiting.keys(), written.length);
+        expect(released).toEqual([...written.keys()].slice(0, first));
+        const open = [...waiting.keys()];
+        if (open.length === 0) break;
+        const next = open[order.next().value! % open.length]!;
+        waiting.get(next)!();
+        waiting.delete(next);
+      }
+    },
+  );
   await fc.assert(property);
 });
 

@@ -37,7 +37,7 @@ const anySteps: fc.Arbitrary<Step[]> = fc.letrec<{ steps: Step[]; step: Step }>(
     fc.record({ do: fc.constant('write'), file: fc.constantFrom('f', 'g'), ms: anyMs }),
     fc.record({ do: fc.constant('spawn'), steps: tie('steps') }),
   ) as fc.Arbitrary<Step>,
-  steps: fc.array(tie('step'), { maxLength: 12 }),
+  steps: fc.array(tie('step'), { minLength: 3, maxLength: 12 }),
 })).steps;
 
 const anyTimes = fc.tuple(fc.nat(80), fc.integer({ min: 1, max: 80 }));

@@ -30,17 +30,21 @@ describe('ddmin', () => {
 
   test('returns a 1-minimal list even for a non-monotone predicate', async () => {
     await fc.assert(
-      fc.property(fc.integer({ min: 1, max: 12 }), fc.iterator(fc.boolean()), (n, coins) => {
-        const answers = new Map<string, boolean>();
-        const holds = (kept: readonly number[]): boolean => {
-          const key = kept.join();
-          const known = answers.get(key) ?? (kept.length === n || coins.next().value!);
-          answers.set(key, known);
-          return known;
-        };
-        const found = ddmin(numbers(n), holds);
-        for (const place of found.keys()) expect(holds(found.toSpliced(place, 1))).toBe(false);
-      }),
+      fc.property(
+        fc.integer({ min: 1, max: 12 }),
+        fc.iterator(fc.boolean(), { minLength: Infinity }),
+        (n, coins) => {
+          const answers = new Map<string, boolean>();
+          const holds = (kept: readonly number[]): boolean => {
+            const key = kept.join();
+            const known = answers.get(key) ?? (kept.length === n || coins.next().value!);
+            answers.set(key, known);
+            return known;
+          };
+          const found = ddmin(numbers(n), holds);
+          for (const place of found.keys()) expect(holds(found.toSpliced(place, 1))).toBe(false);
+        },
+      ),
     );
   });
 
