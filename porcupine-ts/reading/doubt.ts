@@ -5,6 +5,7 @@ import type { Operation } from '../history/operation.ts';
 import type { RecordedOperation } from '../history/recorded.ts';
 import { shown } from '../model/excerpt.ts';
 import type { AnyModel } from '../model/model.ts';
+import type { OperationShape } from '../model/shape.ts';
 import { describeUnread, type UnreadResult } from './unchecked.ts';
 
 type AnyOperation = Operation<unknown, unknown>;
@@ -117,6 +118,21 @@ export function silentWriteMessage(operation: Described): string {
     'gave up, and the history does not pass if it means success. Return a result such as true ' +
     'after a success, and NO_ANSWER after giving up'
   );
+}
+
+/** Reads a write as a success, with only those fields of its result that the model checks. */
+export function asSuccess(
+  shape: OperationShape,
+  operation: Pick<AnyOperation, 'output' | 'return' | 'metadata'>,
+): Doubt['stricter'] {
+  const all = Object.entries(Object(operation.output) as object);
+  const checked = all.filter(([name]) => name in shape.output);
+  const lacksResult = checked.length === 0 && typeof shape.result === 'object';
+  return {
+    return: operation.return,
+    output: lacksResult ? undefined : Object.fromEntries(checked),
+    metadata: { ...evidenceOf(operation), reportedFailure: undefined },
+  };
 }
 
 /** Returns a history with the stricter reading of each doubt. */
