@@ -64,17 +64,6 @@ export class VariableUses implements VariableRouter {
     return !this.ofTest.has(variable) && (!this.ofClients.has(variable) || isClient(node));
   }
 
-  /**
-   * Returns true for a class that a new process needs for itself even if the test uses it. For
-   * `instanceof` to work, a class stays with its instances, so it is shared if the test holds one.
-   */
-  isOwnClass({ value, initial }: SharedVariable): boolean {
-    if (typeof value !== 'function' || value.prototype === undefined) return false;
-    const isInstance = (one: SharedVariable): boolean => one.value instanceof value;
-    const isShared = [...this.ofTest, ...this.ofClients].some(isInstance);
-    return !isShared && matchesSnapshot(value, initial);
-  }
-
   /** Returns the variables on whose survival the run may have relied. */
   suspects(): SharedVariable[] {
     return [...this.changed.keys()].filter((variable) => this.findersOf(variable).length > 0);
@@ -136,11 +125,13 @@ export class NewProcesses implements VariableRouter {
     this.world = world;
     this.isReset = (node, one) =>
       node.env.incarnation > 1 &&
-      (uses.isMemoryOf(node, one) || uses.isOwnClass(one)) &&
+      uses.isMemoryOf(node, one) &&
       !this.ofSetup.has(one) &&
       !isKept(one);
     this.shared = evaluate();
     this.unused = Array.from({ length: restarts }, evaluate);
+    for (const [variable, { value }] of this.shared)
+      shareInstances([value, ...this.unused.map((copy) => copy.get(variable)!.value)]);
     const spare = withoutSetup.length > 0 ? evaluate() : undefined;
     this.discarded = new Map(withoutSetup.map((one) => [one, spare!.get(one)!]));
   }
@@ -170,6 +161,23 @@ export class NewProcesses implements VariableRouter {
       else for (const copy of this.unused) copy.get(variable)!.value = copyData(value);
     }
     this.beforeSetup.clear();
+  }
+}
+
+/**
+ * Makes each evaluation of a class accept the instances of the others. A restarted node has both
+ * its own variables and those that it shares with the test, so `instanceof` would otherwise fail.
+ */
+function shareInstances(evaluations: readonly unknown[]): void {
+  const classes = [...new Set(evaluations)].filter((one) => typeof one === 'function');
+  if (classes.length < 2) return;
+  for (const own of classes.filter((one) => !Object.hasOwn(one, Symbol.hasInstance))) {
+    const inherited = own[Symbol.hasInstance];
+    // A subclass inherits this function, but must not accept the instances of its parent.
+    function value(this: unknown, object: unknown): boolean {
+      return (this === own ? classes : [this]).some((one) => inherited.call(one, object));
+    }
+    Reflect.defineProperty(own, Symbol.hasInstance, { value });
   }
 }
 
