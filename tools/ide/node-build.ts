@@ -264,7 +264,7 @@ function declarations(): Files {
     for (const [, module] of text.matchAll(/(?:from |import\()['"](\.[^'"]*)\.[jt]s['"]/g))
       add(path.posix.join(name, '..', `${module}.d.ts`));
   };
-  add('/lib/lib.es2023.d.ts');
+  add('/lib/lib.es2025.d.ts');
   for (const module of ['sim', 'raft', 'mapreduce', 'kvsrv', 'shardkv'])
     add(`/faultlab/${module}/public.d.ts`);
   return files;

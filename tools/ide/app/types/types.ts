@@ -28,8 +28,8 @@ export interface CallInfo {
 
 /** The options of the `tsconfig.json` that `init` writes, for files that have no package.json. */
 const OPTIONS: ts.CompilerOptions = {
-  target: ts.ScriptTarget.ES2023,
-  lib: ['lib.es2023.d.ts'],
+  target: ts.ScriptTarget.ES2025,
+  lib: ['lib.es2025.d.ts'],
   module: ts.ModuleKind.ESNext,
   moduleResolution: ts.ModuleResolutionKind.Bundler,
   types: [],
@@ -64,7 +64,7 @@ const service = ts.createLanguageService({
   getScriptSnapshot: (name) =>
     texts.get(name) && ts.ScriptSnapshot.fromString(texts.get(name)!.text),
   getCurrentDirectory: () => '/',
-  getDefaultLibFileName: () => '/lib/lib.es2023.d.ts',
+  getDefaultLibFileName: () => '/lib/lib.es2025.d.ts',
   fileExists: (name) => texts.has(name),
   readFile: (name) => texts.get(name)?.text,
 });
