@@ -87,7 +87,7 @@ describePages('a run on a page', (pages) => {
     await waitForText(page, 'h1', 'shrunk');
     expect(await contentOf()).toEqual(recorded);
     await page.keyboard.press('[');
-    await page.waitForURL(/#t=[\d.]+$/);
+    await page.waitForURL(/#t=[\d.]+&event=\d+$/);
     await page.reload();
     expect(await contentOf()).toEqual(recorded);
   });
