@@ -187,6 +187,7 @@ const EXERCISE_UNIT: Unit = {
   parts: [{ name: EXERCISE, title: 'First exercise', anchor: '', tests: EXERCISE_TESTS }],
   buildsOn: [],
   lowerFiles: [],
+  layers: [],
 };
 
 function exerciseFiles(): Files {
@@ -228,6 +229,7 @@ function unitsOf(pack: Pack, exports: Exports): Unit[] {
     parts,
     buildsOn: lower.map(({ name }) => name),
     lowerFiles: filesOf(lower.flatMap(({ layers }) => layers)),
+    layers: [...components, ...lower].flatMap(({ layers }) => layers),
   };
   if (lab !== OPTIONAL_LAB) return [unit];
   return parts.map((part) => {

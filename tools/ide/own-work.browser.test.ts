@@ -37,6 +37,17 @@ async function failWith(page: Page, code: string): Promise<void> {
   await page.locator('.report .timeline').waitFor();
 }
 
+async function addFile(page: Page, name: string, code: string): Promise<void> {
+  await clickButton(page, 'Add a file');
+  await page.getByLabel('Name of the file').fill(name);
+  await page.keyboard.press('Enter');
+  await page.getByRole('textbox', { name: `${name}.ts` }).waitFor();
+  await replaceCode(page, code);
+}
+
+const tabsOf = (page: Page): Promise<string[]> =>
+  page.getByRole('toolbar', { name: 'Files' }).locator('[aria-pressed]').allInnerTexts();
+
 const rowsOf = (page: Page): Locator => page.locator('.report .timeline li > :first-child');
 
 describePages('the work in the page of the labs', (pages) => {
@@ -84,6 +95,31 @@ describePages('the work in the page of the labs', (pages) => {
     await waitForText(receiver, '.cm-content', '// mine');
   });
 
+  test("a lab neither sends nor shows another lab's files, and they do not outdate it", async () => {
+    const page = await visit('3A');
+    await replaceCode(page, `import './raft/timing.ts';\n${example('raft')}`);
+    await addFile(page, 'raft/timing', '// my timing');
+    await addFile(page, 'notes', '// my notes');
+    await openPart(page, '2', 'kv.ts');
+    await addFile(page, 'lab2', example('kv').replace(/isRetry && .* : err/, 'err'));
+    await clickButton(page, 'kv.ts');
+    await failWith(page, '// The layers have moved to lab2.ts.');
+    const file = await downloadFile(page, 'Send this failure', served.folder);
+
+    const { files } = JSON.parse(readFileSync(file, 'utf8')) as { files: object };
+    expect(Object.keys(files)).toEqual(['lab2.ts']);
+    expect(await tabsOf(page)).toEqual(['kv.ts', 'notes.ts', 'lab2.ts']);
+    await openPart(page, '3A', 'raft.ts');
+    await clickButton(page, 'raft/timing.ts');
+    await replaceCode(page, '// my new timing');
+    await openPart(page, '2', 'kv.ts');
+    expect(await page.locator('.report').innerText()).not.toContain('earlier version');
+
+    await page.setInputFiles('input[type=file]', file);
+    await clickButton(page, 'Run it');
+    await waitForText(page, '.report .reason', 'returned ErrVersion');
+  });
+
   test('an import keeps the files for which its zip has only starter code, or none', async () => {
     const index = join(served.folder, 'course/index.html');
     const current = readFileSync(index, 'utf8');
@@ -100,11 +136,7 @@ describePages('the work in the page of the labs', (pages) => {
     await replaceCode(page, '// my lab 1');
     await openPart(page, '3A', 'raft.ts');
     await replaceCode(page, '// my lab 3');
-    await clickButton(page, 'Add a file');
-    await page.getByLabel('Name of the file').fill('timing');
-    await page.keyboard.press('Enter');
-    await page.getByRole('textbox', { name: 'timing.ts' }).waitFor();
-    await replaceCode(page, '// timing');
+    await addFile(page, 'timing', '// timing');
     await page.setInputFiles('input[type=file]', zip);
 
     await waitForText(page, '.banners', 'Imported kv.ts.');
@@ -126,11 +158,7 @@ describePages('the work in the page of the labs', (pages) => {
       (name) => `export const ${name} = own.${name};`,
     );
     await replaceCode(page, ["import * as own from './server.ts';", ...forwarding].join('\n'));
-    await clickButton(page, 'Add a file');
-    await page.getByLabel('Name of the file').fill('server');
-    await page.keyboard.press('Enter');
-    await page.getByRole('textbox', { name: 'server.ts' }).waitFor();
-    await replaceCode(page, example('kv'));
+    await addFile(page, 'server', example('kv'));
     await page.keyboard.press('Control+s');
     await waitForText(page, '.score', '100 of 100');
     const card = await page.locator('.score').innerText();

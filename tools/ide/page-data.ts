@@ -22,6 +22,8 @@ export interface Unit {
   readonly buildsOn: readonly string[];
   /** The files of those components. */
   readonly lowerFiles: readonly string[];
+  /** The exports that its tests load, such as `makeRaft`. They may be in any file. */
+  readonly layers: readonly string[];
 }
 
 export interface Part {

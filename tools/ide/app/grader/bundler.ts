@@ -39,6 +39,7 @@ export class Bundler {
   /** The last build of each entry, and the last parse of each file. */
   private readonly built = new Map<string, Built>();
   private readonly parsed = new Map<string, { text: string; exports: DeclaredExport[] }>();
+  private readonly inputs = new WeakMap<Bundle, Built['inputs']>();
 
   constructor(wasmUrl: string) {
     this.ready = esbuild.initialize({ wasmURL: wasmUrl, worker: false });
@@ -70,7 +71,14 @@ export class Bundler {
     const inputs = new Map<string, string | undefined>();
     const bundle = build(entry, (path) => inputs.set(path, textOf(files, path)).get(path));
     this.built.set(key, { inputs, bundle });
+    this.inputs.set(await bundle, inputs);
     return await bundle;
+  }
+
+  /** Returns the files that were compiled into a result of {@link bundle}. */
+  filesOf(bundle: Bundle): Files {
+    const read = [...this.inputs.get(bundle)!].toSorted(([a], [b]) => (a < b ? -1 : 1));
+    return Object.fromEntries(read.filter((one): one is [string, string] => one[1] !== undefined));
   }
 }
 

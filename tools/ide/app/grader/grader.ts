@@ -71,6 +71,10 @@ const methods = {
     return solutionOf(inputs.files).frameAt(inputs, result, moment);
   },
 
+  filesOf(inputs: RunInputs): Promise<Files> {
+    return solutionOf(inputs.files).filesOf(inputs);
+  },
+
   parseSentFailure,
 
   /** Handles a request of the cluster view. */

@@ -134,6 +134,11 @@ export class Solution implements TestHost {
     });
   }
 
+  /** Returns the files that a run loads. */
+  async filesOf(run: OwnRun): Promise<Files> {
+    return this.bundler.filesOf((await this.codeOf(run)).bundle);
+  }
+
   private async codeOf({ unit, reference, test: name, plan }: OwnRun): Promise<FixtureCode> {
     // A plan has all settings of its test, which another version of Faultlab may have named.
     if (plan !== undefined)

@@ -9,6 +9,8 @@ import { SavedWork } from './saved-work.ts';
 import type { IdeState } from './state.ts';
 import { TestRuns } from './test-runs.ts';
 
+const UNSENT = '// This file was not sent, because the failed run does not load it.\n';
+
 export class Ide {
   readonly data: PageData;
   readonly assets: Assets;
@@ -105,8 +107,11 @@ export class Ide {
 
   /** Shows someone else's failure without running it. The storage must be a temporary one. */
   receive(name: string, failure: SentFailure): void {
-    this.showFiles(failure.files);
     this.openAddress(`#${failure.part}`);
+    // A skeleton would pass for the sender's code, and could export a layer a second time.
+    const { files, lowerFiles } = this.state.unit;
+    const unsent = [...files, ...lowerFiles].map((path) => [path, UNSENT] as const);
+    this.showFiles({ ...Object.fromEntries(unsent), ...failure.files });
     const hasReference = (failure.plan.code?.reference ?? []).length > 0;
     this.store.set({
       received: { name, failure, isAllowed: false },

@@ -34,9 +34,9 @@ const LINES = [
 const data: PageData = {
   handouts: {},
   skeletons: { 'kv.ts': 'fail kv/unreliable-net', 'raft.ts': 'fail raft/rpc-bytes' },
-  units: UNITS.map(({ id, file, parts }): Unit => ({
+  units: UNITS.map(({ id, file, parts, layers }): Unit => ({
     ...{ id, lab: Number(id), title: id, handout: id, system: id },
-    ...{ files: [file], buildsOn: [], lowerFiles: [] },
+    ...{ files: [file], buildsOn: [], lowerFiles: [], layers },
     parts: parts.map((name) => ({ name, title: name, anchor: '', tests: [] })),
   })),
 };

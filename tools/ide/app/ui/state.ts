@@ -121,20 +121,38 @@ export function referenceOf({ onReference }: IdeState, { lab, buildsOn }: Unit):
   return onReference.includes(lab!) ? buildsOn : [];
 }
 
-/** Returns the files that have a tab in a unit: its own, and in labs 1 to 5 the added ones. */
-export function ownFilesOf({ skeletons }: PageData, unit: Unit, files: Files): string[] {
-  const added = Object.keys(files).filter((path) => !Object.hasOwn(skeletons, path));
-  return [...unit.files, ...(isFullLab(unit) ? added : [])];
-}
-
 /** Returns true for labs 1 to 5, which have a score, free play and added files. */
 export function isFullLab({ lab = 0 }: Unit): boolean {
   return lab > 0;
 }
 
-/** Returns the files that can affect a unit's tests, with all that they import. */
+/**
+ * Returns the files that have a tab in a unit: its own, and the added ones that it uses. An added
+ * file that no unit uses yet has a tab in each of labs 1 to 5, so that the student can reach it.
+ */
+export function ownFilesOf(data: PageData, unit: Unit, files: Files): string[] {
+  const added = addedFilesOf(data, files);
+  if (added.length === 0) return [...unit.files];
+  const inputs = new Map(data.units.map((one) => [one.id, inputsOf(data, one, files)]));
+  const isUnused = (path: string): boolean =>
+    isFullLab(unit) && inputs.values().every((used) => !Object.hasOwn(used, path));
+  const own = inputs.get(unit.id)!;
+  return [...unit.files, ...added.filter((path) => Object.hasOwn(own, path) || isUnused(path))];
+}
+
+function addedFilesOf({ skeletons }: PageData, files: Files): string[] {
+  return Object.keys(files).filter((path) => !Object.hasOwn(skeletons, path));
+}
+
+/**
+ * Returns the files that can affect a unit's tests, with all that they import. An added file may
+ * export one of the unit's layers if it mentions that layer.
+ */
 export function inputsOf(data: PageData, unit: Unit, files: Files): Files {
-  const paths = new Set([...ownFilesOf(data, unit, files), ...unit.lowerFiles]);
+  const withLayers = addedFilesOf(data, files).filter((path) =>
+    unit.layers.some((layer) => files[path]!.includes(layer)),
+  );
+  const paths = new Set([...unit.files, ...unit.lowerFiles, ...withLayers]);
   for (const path of paths) {
     for (const [, name] of files[path]!.matchAll(/['"](\.[\w./-]*)['"]/g)) {
       const spellings = spellingsOf(projectPath(folderOf(path), name!));

@@ -3,7 +3,7 @@ import type { SentFailure } from '../../../../framework/definitions/files/sent-f
 import { download } from '../../../viewer/parts/download.ts';
 import { EXERCISE, EXERCISE_SCENARIO, type Files } from '../../page-data.ts';
 import type { Ide } from './ide.ts';
-import { describedRun, inputsOf, type ShownRun } from './state.ts';
+import { describedRun, type ShownRun } from './state.ts';
 
 const MAX_FAILURE_BYTES = 20e6;
 
@@ -72,9 +72,9 @@ export async function importProject(ide: Ide, zip: File): Promise<void> {
   }
 }
 
-/** Saves the run on a card with the code that it has tested, but with no other lab's code. */
-export function sendFailure(ide: Ide, run: ShownRun): void {
-  const { unit } = ide.state;
+/** Saves the run on a card with the files that it loads, and no others. */
+export async function sendFailure(ide: Ide, run: ShownRun): Promise<void> {
+  const { unit, part } = ide.state;
   const {
     inputs,
     report: { test },
@@ -82,17 +82,21 @@ export function sendFailure(ide: Ide, run: ShownRun): void {
   const { plan, result } = describedRun(run);
   const { reference } = inputs;
   const code = unit.id === EXERCISE ? { scenarioFile: EXERCISE_SCENARIO } : { reference };
+  const files = await ide.runs.grader
+    .call('filesOf', { ...inputs, plan })
+    .catch((error: unknown) =>
+      ide.notify(`The failure was not saved. ${(error as Error).message}`),
+    );
+  if (files === undefined) return;
   const failure: SentFailure = {
     format: 1,
     kind: 'failure',
-    part:
-      unit.parts.find(({ tests }) => tests.some(({ name }) => name === test))?.name ??
-      ide.state.part,
+    part: unit.parts.find(({ tests }) => tests.some(({ name }) => name === test))?.name ?? part,
     test,
     reason: result.reason ?? result.verdict,
     digest: result.digest,
     plan: { ...plan!, code },
-    files: inputsOf(ide.data, unit, inputs.files),
+    files,
   };
   const name = `${`${test}-seed-${result.seed}`.replaceAll(/\W+/g, '-')}.failure.json`;
   download(new File([JSON.stringify(failure, undefined, 1)], name, { type: 'application/json' }));
