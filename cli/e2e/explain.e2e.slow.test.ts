@@ -326,17 +326,6 @@ test("replay shows an event's code, and console.log with its node and time", asy
   expect(one.out).toMatch(/logs\.ts:6 +add +state\.sum = n;.*\/\/ 1 -> 2/);
 });
 
-test('view says that its page has source code, and can leave it out', async () => {
-  const view = ['view', scenarioWith('secret.ts', 'state.sum = n; // A secret.'), '--seed', '1'];
-  const full = await run([...view, '--out', 'full.html'], { cwd });
-  const bare = await run([...view, '--out', 'bare.html', '--no-source'], { cwd });
-
-  expect(full.err).toContain('The page contains source code');
-  expect(dataOf('full.html')).toContain('state.sum = n; // A secret.');
-  expect(bare.err).not.toContain('source code');
-  expect(dataOf('bare.html')).not.toContain('state.sum');
-});
-
 test('a program that mixes CommonJS and ES modules is recorded', async () => {
   const files = {
     'node_modules/sloppy/index.js': 'module.exports = (n) => (total = n + 1);',

@@ -3,7 +3,7 @@ import { playgroundSpec } from '../../../framework/loader/live/playground-spec.t
 import type { RunSpec } from '../../../framework/pack/run-spec.ts';
 import { isPath } from '../../../framework/loader/load/node-load-fixture.ts';
 import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
-import { playgroundPage } from '../../../framework/report/page/node-html-page.ts';
+import { isSimulatorOwn, playgroundPage } from '../../../framework/report/page/node-html-page.ts';
 import { writeFile } from '../../../framework/common/node-write-file.ts';
 import { OUTPUT } from '../../../framework/report/store/node-output-folder.ts';
 import type { FixtureOptions } from '../../options/fixture-options.ts';
@@ -35,6 +35,7 @@ export interface PlayCommandOptions extends Pick<
 }
 
 const TITLE = 'Playground · Faultlab';
+const COMPILED_NOTE = "The page contains this clone's labs and systems in compiled form.";
 
 /**
  * `play [system]`: opens the playground. The built-in systems run in one self-contained page. A
@@ -89,6 +90,7 @@ async function playBuiltIn(
   if (serve) return await servePage(() => html, onInterrupt(), open);
   writeFile(out, html);
   print(out);
+  if (isSimulatorOwn()) process.stderr.write(`${COMPILED_NOTE}\n`);
   if (open) openInBrowser(out);
   return ExitCode.asExpected;
 }

@@ -13,14 +13,14 @@ import {
   UNSHRUNK,
 } from '../../../framework/report/store/node-output-folder.ts';
 import { specOfPlan } from '../../../framework/loader/live/spec-of-plan.ts';
-import { htmlPage } from '../../../framework/report/page/node-html-page.ts';
+import { htmlPage, isSimulatorOwn } from '../../../framework/report/page/node-html-page.ts';
 import { failureKey } from '../../../framework/definitions/judge/failure-key.ts';
 import { recordedForPage } from '../../../framework/report/page/page-recording.ts';
 import { MAX_RECORDS, runPage, type PageReport } from '../../../framework/report/page/run-page.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
 import { recordRun, withoutRecording } from '../../../framework/harness/job/record-run.ts';
-import { showsCode } from '../../../framework/harness/job/shown-code.ts';
+import { showsCode, withoutCode } from '../../../framework/harness/job/shown-code.ts';
 import {
   codeFromHere,
   fromHere,
@@ -66,6 +66,8 @@ interface ViewedRun {
   readonly report: PageReport;
   /** True if the page has a shrunk run and its original. */
   readonly hasOriginal: boolean;
+  /** True if the page has the simulator, compiled from the user's clone. */
+  readonly hasCompiledCode: boolean;
   /** The page's title and data, if only this process can repeat the run. */
   readonly local?: { readonly title: string; readonly data: Uint8Array } | undefined;
 }
@@ -78,10 +80,13 @@ const NEEDS_SERVER =
 const COURSE_TEST =
   "The course's tests do not use the simulated network. To inject faults into your code, use " +
   '"faultlab play --impl FOLDER".';
+const NO_CODE = 'The page was written with --no-source, so it lacks the code to compute a run.';
 const ONLY_SHRUNK = 'To inject faults into the original run, open its plan with "faultlab view".';
 
 const SERVE_NOTE = 'To inject faults into this run, or to repeat it after each edit, add --serve.';
 const SOURCE_NOTE = 'The page contains source code. To leave it out, use --no-source.';
+const COMPILED_NOTE =
+  "The page contains this clone's code in compiled form. To leave it out, use --no-source.";
 
 /** `view [plan | folder | scenario]`: repeats a run and writes a page that shows it. */
 export async function viewCommand(what: string, options: ViewCommandOptions): Promise<number> {
@@ -90,11 +95,10 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
   if (test !== undefined) {
     if (window) throw new UsageError("--window cannot be used with a run of the course's tests");
     const out = options.out ?? pageOfFolder(what);
-    const report =
-      options.source === false ? { ...test.report, recording: undefined } : test.report;
+    const report = options.source === false ? withoutCode(test.report) : test.report;
     const ownViews = await test.loadViews();
     const remarks = [changeSinceTest(what) ?? [], test.remarks].flat();
-    return await showPage(pageOf(report, remarks, { ownViews }), () => out, options);
+    return await showPage(pageOf(report, options, { remarks, ownViews }), () => out, options);
   }
   const found = subject(what, options);
   const { scenario, choices, isOtherCode, job, file, recorded } = found;
@@ -131,8 +135,9 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     if (original !== undefined) {
       const plan = withoutLatest(shrunk === undefined ? join(what, UNSHRUNK) : file!);
       const { sizes } = runs.info;
-      page = pageOf(shown, [], { original: originalOf(shown, original, plan, runs), sizes });
-    } else page = drift === undefined ? pageOf(shown) : driftedPage(shown, file, drift.text);
+      page = pageOf(shown, options, { original: originalOf(shown, original, plan, runs), sizes });
+    } else if (drift === undefined) page = pageOf(shown, options);
+    else page = driftedPage(shown, options, file, drift.text);
   } finally {
     await runs.close();
   }
@@ -226,20 +231,23 @@ function serveRun(
   return serveCode({ ...local, ...played }, interrupted, open);
 }
 
-function writePage({ html, report }: ViewedRun, out: string, options: ViewCommandOptions): void {
+function writePage(page: ViewedRun, out: string, options: ViewCommandOptions): void {
+  const { html, report, hasCompiledCode } = page;
   writeFile(out, html);
   const { scenario: name, seed, verdict } = report.result;
   const bytes = Buffer.byteLength(html);
-  const hasSource = (report.recording?.events.length ?? 0) > 0 || report.invariant !== undefined;
+  const hasLines = (report.recording?.events.length ?? 0) > 0 || report.invariant !== undefined;
+  const hasSource = hasLines || hasCompiledCode;
   if (options.json === true) {
     printJson({ format: 1, file: out, scenario: name, seed, verdict, bytes, hasSource });
   } else {
     print(out);
-    if (hasSource) process.stderr.write(`${SOURCE_NOTE}\n`);
+    if (hasSource) process.stderr.write(`${hasLines ? SOURCE_NOTE : COMPILED_NOTE}\n`);
   }
 }
 
 interface PageExtras {
+  readonly remarks?: readonly string[];
   readonly ownViews?: readonly View[];
   readonly original?: PageReport;
   /** The scenario's parameters that count nodes. */
@@ -248,8 +256,8 @@ interface PageExtras {
 
 function pageOf(
   report: PageReport,
-  remarks: readonly string[] = [],
-  { ownViews, original, sizes }: PageExtras = {},
+  { source }: ViewCommandOptions,
+  { remarks = [], ownViews, original, sizes }: PageExtras = {},
 ): ViewedRun {
   const { scenario, seed, verdict } = report.result;
   const { length } = report.trace.numbers.event;
@@ -261,28 +269,35 @@ function pageOf(
   const views = ownViews ?? registry.viewsOf(scenario);
   const title = `${spelled(verdict)} ${titleOf(report.result)} seed ${seed}`;
   const obstacle = ownViews === undefined ? obstacleToChanges(report, remarks) : COURSE_TEST;
-  const again = obstacle === undefined ? specOfPlan(registry, report.plan!) : undefined;
+  const repeatable = obstacle === undefined ? specOfPlan(registry, report.plan!) : undefined;
+  const hasOwnSimulator = repeatable !== undefined && isSimulatorOwn();
+  const isWithheld = hasOwnSimulator && source === false;
   const isLocal = obstacle === undefined && hasUserCode(report.plan!);
-  const data = runPage(forDownload(report), views, remarks, {
-    whyReadOnly: isLocal ? NEEDS_SERVER : obstacle,
+  const data = runPage(forDownload(report, source), views, remarks, {
+    whyReadOnly: isLocal ? NEEDS_SERVER : isWithheld ? NO_CODE : obstacle,
     version: original && 'shrunk',
     shrinking: original && shrinkingOf(report, original, sizes),
     original:
       original &&
-      runPage(forDownload(original), views, [], { version: 'original', whyReadOnly: ONLY_SHRUNK }),
+      runPage(forDownload(original, source), views, [], {
+        version: 'original',
+        whyReadOnly: ONLY_SHRUNK,
+      }),
   });
   return {
-    html: htmlPage(title, data, { again }),
+    html: htmlPage(title, data, { again: isWithheld ? undefined : repeatable }),
     report,
+    hasCompiledCode: hasOwnSimulator && !isWithheld,
     hasOriginal: original !== undefined,
     local: isLocal ? { title, data } : undefined,
   };
 }
 
-/** Keeps the user's absolute paths out of a page's plan, because pages are passed on. */
-function forDownload({ plan, ...report }: PageReport): PageReport {
+/** Keeps the user's absolute paths out of a page, and on request their code. Pages are passed on. */
+function forDownload(report: PageReport, source: boolean = true): PageReport {
+  const { plan } = report;
   return {
-    ...report,
+    ...(source ? report : withoutCode(report)),
     plan: plan && withFaultsPath({ ...plan, code: codeFromHere(plan.code ?? {}) }, fromHere),
   };
 }
@@ -314,11 +329,18 @@ function obstacleToChanges(
  * Builds the page if the run differs from the saved one. It shows the saved trace if there is one,
  * although that has less detail than a new run.
  */
-function driftedPage(report: JobReport, file: string | undefined, drift: string): ViewedRun {
+function driftedPage(
+  report: JobReport,
+  options: ViewCommandOptions,
+  file: string | undefined,
+  drift: string,
+): ViewedRun {
   const folder = dirname(file ?? '');
   if (!isRecorded(folder)) {
     warn(drift);
-    return pageOf(report, [`This is a new run with the current code: ${drift}.`]);
+    return pageOf(report, options, {
+      remarks: [`This is a new run with the current code: ${drift}.`],
+    });
   }
   const { result, trace, history } = recordedRun(folder);
   warn(`${drift}. Showing the saved run.`);
@@ -327,7 +349,8 @@ function driftedPage(report: JobReport, file: string | undefined, drift: string)
     'and the linearization were not saved, so they are missing.';
   // The page offers no plan, because that would give the new run.
   const saved = { result, plan: undefined, history, trace: trace.toColumns(), spans: [] };
-  return pageOf({ ...report, ...saved, picture: undefined, recording: undefined }, [remark]);
+  const shown = { ...report, ...saved, picture: undefined, recording: undefined };
+  return pageOf(shown, options, { remarks: [remark] });
 }
 
 /** Returns the path of a page that the user has not named. It is always in `.faultlab/`. */

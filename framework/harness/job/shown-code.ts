@@ -1,6 +1,6 @@
 /** Decides whether a report, an answer or a page shows the code of a run. */
 import { isAsExpected, type FailureDetails } from '../../definitions/judge/result.ts';
-import type { FixtureInfo } from './job.ts';
+import type { FixtureInfo, JobReport } from './job.ts';
 
 /** The checks of the body of a user's property, which can fail although the lab is correct. */
 export const BODY_CHECKS = {
@@ -27,6 +27,22 @@ export function showsCode(
     !isAsExpected(result) &&
     ['violation', 'crash'].includes(result.verdict);
   return info.hasReferenceSource === true && (isAsked || (hasFailed && info.bug === undefined));
+}
+
+/** Matches the call that Node.js quotes in the message of a failed `assert.ok`. */
+const QUOTED_CALL = /(?<=The expression evaluated to a falsy value):\s+.*(\n {2}(?! {2}at ).*)*/g;
+
+/** Removes the recorded code from a run, and the code that its messages quote. */
+export function withoutCode<R extends JobReport>(report: R): R {
+  const unquoted = (text: string): string => text.replaceAll(QUOTED_CALL, '');
+  const inStrings = (_: string, value: unknown): unknown =>
+    typeof value === 'string' ? unquoted(value) : value;
+  return {
+    ...report,
+    result: JSON.parse(JSON.stringify(report.result), inStrings) as R['result'],
+    trace: { ...report.trace, strings: report.trace.strings.map(unquoted) },
+    recording: undefined,
+  };
 }
 
 /** The environment variable with which a test's report runs `--explain` without asking for code. */

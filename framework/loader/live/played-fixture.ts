@@ -2,6 +2,7 @@
 import type { Plan, PlanCode } from '../../definitions/define/plan.ts';
 import { recordRun, withoutRecording } from '../../harness/job/record-run.ts';
 import type { Job, JobReport } from '../../harness/job/job.ts';
+import { withoutCode } from '../../harness/job/shown-code.ts';
 import type { JobWatch, ScenarioFixture } from '../load/fixture.ts';
 import type { LoadedCode } from './execute-spec.ts';
 import { MOVE_ID } from '../../pack/moves.ts';
@@ -42,7 +43,7 @@ export function playedFixture(
       const shown = typeof recorded === 'string' ? withoutRecording(report, recorded) : recorded;
       // The functions of a user's view run next, and they may hang too.
       watch().judging();
-      return { ...shown!, plan: { ...shown!.plan!, code } };
+      return { ...(hidesSource ? withoutCode(shown!) : shown!), plan: { ...shown!.plan!, code } };
     },
   };
 }

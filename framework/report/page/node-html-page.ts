@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import type { RunSpec } from '../../pack/run-spec.ts';
 import type { Repeatable } from '../../loader/live/spec-of-plan.ts';
-import { updateBuild } from '../../common/node-clone.ts';
+import { cloneBuild, updateBuild } from '../../common/node-clone.ts';
 import { packageFile } from '../../common/node-package-file.ts';
 import { escaped } from '../export/xml.ts';
 import {
@@ -48,6 +48,14 @@ interface ScriptParts {
 export interface PageExtras {
   /** If set, the page embeds the simulator and can rerun and modify this run. */
   readonly again?: Repeatable | undefined;
+}
+
+/**
+ * Returns true if the simulator in a page is the user's code. A clone compiles it from its own
+ * labs and systems, which the user may have edited.
+ */
+export function isSimulatorOwn(): boolean {
+  return cloneBuild() !== undefined;
 }
 
 /**
