@@ -24,6 +24,8 @@ export interface HistoryLineMetadata extends Evidence {
   readonly session?: unknown;
   /** The client's incarnation, if it has restarted. Each incarnation is a session of its own. */
   readonly incarnation?: number;
+  /** Set if the client made another call before this one returned. */
+  readonly isConcurrent?: true;
   readonly tags?: unknown;
   /**
    * The simulated times of the operation's call and return, in µs. They are for display, in files
@@ -86,6 +88,7 @@ function metadataOf({ number, fields }: JsonLine, id: string | number): HistoryL
   if (undefinedFrom === 'reply' || undefinedFrom === 'client')
     metadata.undefinedFrom = undefinedFrom;
   if (typeof gaveUp === 'number' && gaveUp >= Number(fields['invoked'])) metadata.gaveUp = gaveUp;
+  if (fields['isConcurrent'] === true) metadata.isConcurrent = true;
   if (tags !== undefined) metadata.tags = tags;
   // `invokedUs` and `completedUs` are only displayed. They never affect the order of the operations
   // or the verdict.

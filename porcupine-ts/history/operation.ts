@@ -45,3 +45,11 @@ export interface OperationList<I, O> {
 export function isPending(operation: Operation<unknown, unknown>): boolean {
   return operation.return === undefined;
 }
+
+/**
+ * Returns true if a run has recorded that the operation's client made another call before the
+ * operation returned. Without that record, such an overlap indicates wrong timestamps.
+ */
+export function isConcurrent({ metadata }: Operation<unknown, unknown>): boolean {
+  return (metadata as { readonly isConcurrent?: unknown } | undefined)?.isConcurrent === true;
+}

@@ -1,5 +1,5 @@
 import { HistoryError, assertList } from './history-error.ts';
-import type { Operation } from './operation.ts';
+import { isConcurrent, type Operation } from './operation.ts';
 import { buildTimeline, NEVER, type Timeline } from './timeline.ts';
 
 /**
@@ -25,7 +25,8 @@ export interface QuotedOperation {
  *
  * Timestamps must be finite, no return may precede its call, pending operations must have no
  * output, and a client must not make a call before its previous operation returns. A client may
- * make further calls after a pending operation, as it does after a "maybe" result.
+ * make further calls after a pending operation, as it does after a "maybe" result, and during one
+ * that a run has recorded as concurrent.
  *
  * @returns the history's timeline
  * @throws HistoryError with the index of the first invalid operation
@@ -111,7 +112,7 @@ export function findClientOverlap(
       history[entry]!.call < history[earlier]!.return!
     ) {
       if (!couldPrecede(history[entry]!, history[earlier]!)) return { earlier, later: entry };
-    } else if (returnAt[entry] !== NEVER) {
+    } else if (returnAt[entry] !== NEVER && !isConcurrent(history[entry]!)) {
       lastReturned[client] = entry;
     }
   }
