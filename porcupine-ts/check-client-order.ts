@@ -4,7 +4,6 @@
 import { checkInTurns, type Turns } from './check-in-turns.ts';
 import type { CheckOptions } from './check-options.ts';
 import type { UnknownReason, Violation } from './check-result.ts';
-import { groupBy } from './group-by.ts';
 import {
   inClientOrder,
   mayHaveSwap,
@@ -47,7 +46,7 @@ export function* checkClientOrder(
   const keyOf = ({ input }: History[number]): unknown => model.partitionKey?.(input);
   let parts: Map<unknown, History> | undefined;
   for (const order of linearization.filter((one) => mayHaveSwap(history, one))) {
-    const part = (parts ??= groupBy(history, keyOf)).get(keyOf(history[order[0]!]!))!;
+    const part = (parts ??= Map.groupBy(history, keyOf)).get(keyOf(history[order[0]!]!))!;
     const placeOf = new Map(order.map((index, place) => [history[index], place]));
     const ties = tiesOf(part);
     const swapped = ties.filter(([first, second]) => placeOf.get(second)! < placeOf.get(first)!);
@@ -67,7 +66,7 @@ export function* checkClientOrder(
 
 /** Returns the ties at the times at which several clients have one. */
 function sharedTies(history: History): Tie[] {
-  return [...groupBy(tiesOf(history), ([, { call }]) => call).values()]
+  return [...Map.groupBy(tiesOf(history), ([, { call }]) => call).values()]
     .filter((ties) => ties.some(([{ clientId }]) => clientId !== ties[0]![0].clientId))
     .flat();
 }

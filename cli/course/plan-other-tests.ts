@@ -17,7 +17,6 @@ import { fixtureOfTest, type PlannedSweep, type OtherTestsPlan } from '../runnin
 import { Runs, type OtherFixture } from '../runs.ts';
 import { notWritten } from '../../framework/harness/sweep/other-tests.ts';
 import { someTests } from '../../framework/report/text/other-tests.ts';
-import { groupBy } from '../../framework/common/group-by.ts';
 import { byPart, costOf } from '../../tools/grade/test-order.ts';
 import { unwrittenPart } from '../../framework/definitions/judge/run-failure.ts';
 import { resizedTests, ungradedTests } from './running/ungraded-tests.ts';
@@ -168,7 +167,7 @@ async function openWrittenTest(
 }
 
 function partsOf(candidates: readonly Candidate[], swept: string | undefined): SweptPart[] {
-  const parts = groupBy(
+  const parts = Map.groupBy(
     // A test that demands more than the course is no part of a lab in Go.
     candidates
       .flatMap(({ test }) => (isScored(test) || test.name === swept ? test : []))

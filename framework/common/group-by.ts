@@ -1,8 +1,2 @@
-import { groupBy } from '../../porcupine-ts/group-by.ts';
-
-export { groupBy };
-
-/** Returns the groups of items that have the same key. The largest group comes first. */
-export function largestGroups<T>(items: Iterable<T>, keyOf: (item: T) => unknown): T[][] {
-  return [...groupBy(items, keyOf).values()].toSorted((a, b) => b.length - a.length);
-}
+export { groupBy } from '../../porcupine-ts/group-by.ts';
+export { largestGroups } from './largest-groups.ts';

@@ -1,5 +1,4 @@
 /** Expands the `:drain` of Jepsen's queue tests, which dequeues until the queue is empty. */
-import { groupBy } from '../group-by.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { Operation } from '../history/operation.ts';
 import { contentKeyIfAny } from '../model/content-key.ts';
@@ -78,7 +77,7 @@ function inTurn(call: number, place: number, count: number): { call: number; ret
  */
 export function drainGuesses(history: readonly Operation<unknown, unknown>[]): WeakGuess[] {
   const operations = history as readonly QueueOperation[];
-  const enqueues = groupBy(
+  const enqueues = Map.groupBy(
     operations.filter(({ input }) => input.op === 'enqueue'),
     ({ input }) => contentKeyIfAny([input.key, input.value]),
   );

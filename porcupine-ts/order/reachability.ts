@@ -1,6 +1,5 @@
 import { type DependencyGraph, Edge, NONE } from './graph.ts';
 import type { Versions } from './problem.ts';
-import { groupBy } from '../group-by.ts';
 
 /** The maximum total size of the vector clocks, in 32-bit words (256 MiB). */
 const MAX_WORDS = 2 ** 26;
@@ -79,7 +78,7 @@ export class Reachability {
    */
   groupByChain(nodes: readonly number[]): number[][] {
     const sorted = nodes.toSorted((a, b) => this.positionOf[a]! - this.positionOf[b]!);
-    return [...groupBy(sorted, (node) => this.chainOf[node]).values()];
+    return [...Map.groupBy(sorted, (node) => this.chainOf[node]).values()];
   }
 
   /**

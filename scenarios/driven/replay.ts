@@ -1,4 +1,3 @@
-import { groupBy } from '../../framework/common/group-by.ts';
 import { UsageError } from '../../framework/common/usage-error.ts';
 import { shortenedText } from '../../framework/common/value-text.ts';
 import { describeCall, type Call, type Callback, type Driver, type Session } from './session.ts';
@@ -26,8 +25,8 @@ export class Replay implements Driver {
   constructor(session: Session, { calls, callbacks }: Recording) {
     this.session = session;
     this.calls = calls;
-    this.followers = groupBy([...calls.keys()], (i) => calls[i]!.after);
-    this.callbacks = groupBy(callbacks, ([call]) => call);
+    this.followers = Map.groupBy([...calls.keys()], (i) => calls[i]!.after);
+    this.callbacks = Map.groupBy(callbacks, ([call]) => call);
   }
 
   promise<T>(_call: Call, result: Promise<T>): Promise<T> {

@@ -1,5 +1,4 @@
 /** Ports of the course's tests of lab 1: test-mr.sh until 2025, and mr/mr_test.go in 2026. */
-import { groupBy } from '../../framework/common/group-by.ts';
 import { z } from 'zod';
 import {
   invertedIndex,
@@ -214,7 +213,7 @@ function countMaps(t: Run, expected: number): TestRun {
     ),
     check() {
       const maps = calls.length;
-      const byFile = [...groupBy(calls, ({ file }) => file).values()];
+      const byFile = [...Map.groupBy(calls, ({ file }) => file).values()];
       const [first, again] = byFile.find(({ length }) => length > 1) ?? [];
       const repeated = first && again && { file: first.file, event: [first.event, again.event] };
       const example = repeated

@@ -5,7 +5,6 @@ import type {
 } from '../../framework/definitions/define/experiment-support.ts';
 import type { ClientPlan, Intent } from '../../framework/definitions/define/plan.ts';
 import { spreadOver } from '../../framework/harness/experiment/load.ts';
-import { groupBy } from '../../framework/common/group-by.ts';
 import { fleet } from '../../framework/definitions/define/fleet.ts';
 import { isReader } from '../../framework/authoring/workload/versioned-kv.ts';
 import { shardOf } from '../../shardkv/index.ts';
@@ -127,7 +126,7 @@ function namedChanges(
 function withOwnShard(client: ClientPlan, params: Params, random: Random): ClientPlan {
   const index = isReader(client, params) ? 0 : Number(client.id.slice(1));
   if (index % 2 !== 0 || params.clients <= 2) return client;
-  const byShard = groupBy(fleet('k', params.keys), (key) => shardOf(key, params.shards));
+  const byShard = Map.groupBy(fleet('k', params.keys), (key) => shardOf(key, params.shards));
   const shards = [...byShard.keys()].toSorted((a, b) => a - b);
   const wanted = ((index / 2) * SHARD_STRIDE) % params.shards;
   const keys = byShard.get(shards.find((shard) => shard >= wanted) ?? shards[0]!)!;

@@ -5,7 +5,6 @@ import { pathToFileURL } from 'node:url';
 import { buildSync } from 'esbuild';
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
-import { groupBy } from '../../framework/common/group-by.ts';
 import { isAsExpected } from '../../framework/definitions/judge/result.ts';
 import { makePlan, startOfSearch } from '../../framework/harness/run/make-plan.ts';
 import { Origin } from '../../framework/harness/search/origin.ts';
@@ -117,7 +116,7 @@ async function findRow(name: string, options: Options): Promise<Cell[]> {
     ),
   );
   const found = all.filter(({ check }) => check !== undefined);
-  const finders = [...groupBy(found, ({ strategy }) => strategy)].map(
+  const finders = [...Map.groupBy(found, ({ strategy }) => strategy)].map(
     ([strategy, some]) => `${some.length} ${strategy}`,
   );
   const medians = [medianBy(all, ({ runs }) => runs), medianBy(all, ({ cpuMs }) => cpuMs / 1000)];

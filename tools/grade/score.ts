@@ -5,7 +5,6 @@
  * one part of a lab. Its points depend only on its own outcomes, so that a limit or a failure in
  * one unit never costs points in another.
  */
-import { groupBy } from '../../framework/common/group-by.ts';
 import { INTERNAL_ERROR } from '../../framework/definitions/define/check-class.ts';
 import {
   ExitCode,
@@ -63,7 +62,7 @@ export function withRows(file: string, outcomes: readonly Outcome[]): Reported[]
 
 /** Returns the score of each unit, in the order of their first tests. */
 export function scoreUnits(outcomes: readonly Reported[]): UnitScore[] {
-  const units = groupBy(
+  const units = Map.groupBy(
     outcomes.filter(canCostPoints),
     ({ test }) => `${test.component} ${labPartOf(test)}`,
   );

@@ -1,4 +1,3 @@
-import { groupBy } from '../../framework/common/group-by.ts';
 import { describeKind, referenceLabel, type Figure } from '../../framework/pack/figure.ts';
 import type { Pack } from '../../framework/pack/pack.ts';
 import {
@@ -71,7 +70,7 @@ function inTopics(figures: readonly MeasuredFigure[]) {
 
 /** Renders one line of the index, with a link to the first chart of each system. */
 function indexGroup(title: string, figures: readonly MeasuredFigure[]): Markup {
-  const links = [...groupBy(figures, ({ pack }) => pack.title)].map(
+  const links = [...Map.groupBy(figures, ({ pack }) => pack.title)].map(
     ([system, own]) =>
       html`<a href="#${figureId(own[0]!)}"
         >${system}${own.length > 1 ? ` (${own.length})` : ''}</a
@@ -119,7 +118,7 @@ export function figureCard(measured: MeasuredFigure, up: string): Markup {
 function agreement(figure: Figure, curves: readonly MeasuredCurve[]): Markup {
   const checked = curves.filter(({ worst }) => worst !== undefined);
   const close = checked.filter(({ isWithin, mismatch }) => isWithin && mismatch === undefined);
-  const far = groupBy(
+  const far = Map.groupBy(
     checked.filter((curve) => !close.includes(curve)),
     ({ mismatch }) => mismatch ?? 'the difference is outside the tolerance',
   );

@@ -17,7 +17,6 @@ import type { Reporter } from '../../reporters/reporter.ts';
 import { SweepProgress } from '../../reporters/sweep-progress.ts';
 import { sum } from '../../../framework/common/sum.ts';
 import type { RunResult } from '../../../framework/definitions/judge/result.ts';
-import { groupBy } from '../../../framework/common/group-by.ts';
 import { printNotes } from '../../terminal/output.ts';
 import { writeFile } from '../../../framework/common/node-write-file.ts';
 
@@ -26,7 +25,7 @@ import { writeFile } from '../../../framework/common/node-write-file.ts';
  * @throws FileError if shards belong to different sweeps, overlap or are missing
  */
 export function partsByScenario(sweeps: readonly StoredSweep[]): StoredSweep[][] {
-  const groups = groupBy(sweeps, ({ header }) => sweepName(header));
+  const groups = Map.groupBy(sweeps, ({ header }) => sweepName(header));
   return [...groups.values()].map((parts) => {
     const sorted = preferShards(parts).toSorted((a, b) => a.range.first - b.range.first);
     requireSameSweep(sorted);

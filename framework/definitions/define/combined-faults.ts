@@ -10,7 +10,6 @@ import {
   type MessageOverride,
   type Messages,
 } from '../../../sim/index.ts';
-import { groupBy } from '../../common/group-by.ts';
 import { sum } from '../../common/sum.ts';
 
 /** The name of an effect on one node or link, and its largest possible length in ms. */
@@ -27,7 +26,7 @@ export function combinedEffects(
   calmMs: number,
 ): Effect[] {
   const faults = entries.filter((one) => 'kind' in one).toSorted((a, b) => a.atMs - b.atMs);
-  const overrides = groupBy(
+  const overrides = Map.groupBy(
     entries.filter((one) => 'link' in one),
     ({ link }) => link,
   );

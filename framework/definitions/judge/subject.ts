@@ -1,7 +1,6 @@
 /** Builds the subject of a failure: the data and the nodes that it is about. */
 import type { Subject } from '../../../sim/index.ts';
 import { isAwaited, type HistoryLine } from '../define/history.ts';
-import { groupBy } from '../../common/group-by.ts';
 import type { ViolationClass } from '../define/verdict.ts';
 
 /** One value of a subject, with the name of its field. */
@@ -147,7 +146,7 @@ function leavesOf(name: string, value: unknown, depth: number): SubjectEntry[] {
 /** Builds a subject from its values. It leaves out duplicates, and values beyond the limit. */
 export function subjectOfEntries(entries: readonly SubjectEntry[]): Subject {
   const distinct = new Map(entries.map((entry) => [JSON.stringify(entry), entry]));
-  const byName = groupBy([...distinct.values()].slice(0, ENTRIES_MAX), ([name]) => name);
+  const byName = Map.groupBy([...distinct.values()].slice(0, ENTRIES_MAX), ([name]) => name);
   return Object.fromEntries(
     [...byName].map(([name, own]) => [name, own.length > 1 ? own.map(([, v]) => v) : own[0]![1]]),
   );

@@ -1,5 +1,4 @@
 /** Defines every measurement of a service, for the terminal, the JSON and the pages. */
-import { groupBy } from '../../common/group-by.ts';
 import { percentile } from '../../common/percentile.ts';
 import { sum } from '../../common/sum.ts';
 import { lengthMs, longestIn, outagesOf, overlaps, waitsOf, type IntervalUs } from './outages.ts';
@@ -97,13 +96,13 @@ export function measure(
   faultTimes: readonly IntervalUs[] = [],
 ): Measurements {
   const { unit, items, fromUs, untilUs, requestedRate } = record;
-  const clients = [...groupBy(items, ({ client }) => client).values()];
+  const clients = [...Map.groupBy(items, ({ client }) => client).values()];
   const due = clients
     .flatMap((own) => afterWarmUp(own, record))
     .filter(({ dueUs }) => dueUs <= untilUs);
   const done = items.filter((one) => isCompleted(one, record));
   const calls = measuredCalls(done, record, windows);
-  const byName = groupBy(calls, ({ name }) => name);
+  const byName = Map.groupBy(calls, ({ name }) => name);
   const names = [...new Set(done.map(({ name }) => name))].toSorted();
   // The backlog of the warm-up must not raise the throughput above the load.
   const completed = Math.min(

@@ -2,7 +2,6 @@
 import type { HistoryLine } from '../define/history.ts';
 import { operationName } from '../define/latency.ts';
 import type { ClientPlan } from '../define/plan.ts';
-import { groupBy } from '../../common/group-by.ts';
 
 /** An operation of a client, or a task of a job. Its times are in µs. */
 export interface WorkItem {
@@ -80,7 +79,7 @@ export function recordOfOperations(
   const lines = history.filter(({ invokedUs }) => invokedUs <= untilUs);
   const isPaced = lines.some(({ dueUs }) => dueUs !== undefined);
   const schedules = new Map(isPaced ? clients.map((one) => [one.id, scheduleOf(one)]) : []);
-  const items = [...groupBy(lines, ({ client }) => client)]
+  const items = [...Map.groupBy(lines, ({ client }) => client)]
     .flatMap(([id, own]) => [
       ...own.map(itemOf),
       ...unstarted(schedules.get(id) ?? [], own, untilUs),

@@ -1,6 +1,5 @@
 /** Collects the steps of a replay, event by event, within a limit on memory. */
 import { isEvent, type TraceRecord, type TraceSink } from '../../../sim/index.ts';
-import { groupBy } from '../../common/group-by.ts';
 import type { Dependencies, RecordedEvent, CodeStep } from './recording.ts';
 
 /** A long event keeps this many of its first steps, as many of its last, and as many rare ones. */
@@ -205,7 +204,7 @@ export class StepLog {
   /** Drops older events until half of the room is free: first those that repeat, then any. */
   private thin(): void {
     const repeated = new Set<RecordedEvent>();
-    const paths = groupBy(
+    const paths = Map.groupBy(
       this.events,
       ({ node, steps }) => `${node} ${steps.map(([s]) => s).join()}`,
     );

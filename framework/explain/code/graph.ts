@@ -3,7 +3,6 @@
  * The graph uses the trace to continue through messages and the disk.
  */
 import type { TraceRecord } from '../../../sim/index.ts';
-import { groupBy } from '../../common/group-by.ts';
 import {
   fieldOf,
   type Dependencies,
@@ -81,8 +80,8 @@ export class DependencyGraph {
         this.byId.set(id, step);
       }
     }
-    this.byEvent = groupBy(this.steps, ({ event }) => event);
-    this.byCall = groupBy(this.steps, callOf);
+    this.byEvent = Map.groupBy(this.steps, ({ event }) => event);
+    this.byCall = Map.groupBy(this.steps, callOf);
     this.starts = this.index.events.filter(({ record }) => isNodeStart(record));
     this.servers = serversOf(this.index.events);
   }

@@ -1,6 +1,5 @@
 /** Finds the operations and requests that had not returned when a run ended, with their stacks. */
 import { isAwaited, type HistoryLine } from '../../definitions/define/history.ts';
-import { groupBy } from '../../common/group-by.ts';
 import type { SubjectParts } from '../../definitions/judge/subject.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { hasNote, isNodeStart, timeOf } from '../trace/run-index.ts';
@@ -120,7 +119,7 @@ function describeCalls(
   isPart: boolean,
 ): PendingCall[] {
   const named = new Set<string | undefined>();
-  const shown = [...groupBy(calls, ({ steps }) => steps[0]!.site).values()]
+  const shown = [...Map.groupBy(calls, ({ steps }) => steps[0]!.site).values()]
     .slice(0, CALLS_MAX)
     .map(([first, ...others]) => {
       const { event, site } = first!.entry;

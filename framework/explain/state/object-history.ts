@@ -1,5 +1,4 @@
 /** Rebuilds the members that the recorded objects had at any moment. */
-import { groupBy } from '../../common/group-by.ts';
 import type {
   Held,
   StateChange,
@@ -46,7 +45,7 @@ export class ObjectHistory {
     this.log = log;
     const singles = log.roots.filter((one) => one.isSingle && this.object(one.object).name !== '');
     this.singles = new Set(singles.map(({ object }) => object));
-    this.rootsByNode = groupBy(log.roots, ({ node }) => node);
+    this.rootsByNode = Map.groupBy(log.roots, ({ node }) => node);
   }
 
   object(id: number): StateObject {

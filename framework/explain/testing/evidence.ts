@@ -1,6 +1,5 @@
 /** Compares one line of a timeline with the trace. See `false-lines.ts`. */
 import { decoded } from '../../common/decoded.ts';
-import { groupBy } from '../../common/group-by.ts';
 import {
   layerCallOf,
   viewChangeOf,
@@ -43,9 +42,9 @@ export class Evidence {
   constructor(run: TracedFailure, endUs: number) {
     this.run = run;
     this.records = Trace.from(run.trace).records.filter(({ timeUs }) => timeUs <= endUs);
-    this.byEvent = groupBy(this.records, ({ event }) => event);
-    this.byMessage = groupBy(this.records, messageKey);
-    this.replies = groupBy(this.records, ({ replyTo }) => replyTo);
+    this.byEvent = Map.groupBy(this.records, ({ event }) => event);
+    this.byMessage = Map.groupBy(this.records, messageKey);
+    this.replies = Map.groupBy(this.records, ({ replyTo }) => replyTo);
   }
 
   problemOf(line: TimelineLine): string | undefined {

@@ -1,5 +1,4 @@
 /** Finds the steps that a timeline omits or moves, although it must not. See `false-lines.ts`. */
-import { groupBy } from '../../common/group-by.ts';
 import { partsOfSubject } from '../../definitions/judge/subject.ts';
 import { Trace, type TraceRecord } from '../../../sim/index.ts';
 import {
@@ -15,7 +14,7 @@ export function hiddenSteps(
   { lines, endUs }: FailureTimeline = failureTimeline(run),
 ): string[] {
   const records = Trace.from(run.trace).records.filter(({ timeUs }) => timeUs <= endUs);
-  const byEvent = groupBy(records, ({ event }) => event);
+  const byEvent = Map.groupBy(records, ({ event }) => event);
   const steps = lines.filter(({ isGap }) => isGap !== true);
   // A gap may omit requests of a cited operation if it says so, and a loop has its own count.
   const isExcused = lines.some((one) => one.isInLoop || (one.isGap && /cited/.test(one.text)));
@@ -66,7 +65,7 @@ function missingReplies(
   byEvent: ReadonlyMap<number, TraceRecord[]>,
   lines: readonly TimelineLine[],
 ): string[] {
-  const replies = groupBy(records, ({ replyTo }) => replyTo);
+  const replies = Map.groupBy(records, ({ replyTo }) => replyTo);
   const shown = new Set(lines.filter(isRequestLine).flatMap(eventsOf));
   return lines.flatMap(({ type, event, cause, text }) => {
     if (type !== 'change' || !cause.startsWith('receives ') || shown.has(event)) return [];

@@ -1,5 +1,4 @@
 /** Describes the faults, crashes and disk errors of a run. */
-import { groupBy } from '../../common/group-by.ts';
 import { byName } from '../../common/lists.ts';
 import type { MessageOverride, TraceRecord } from '../../../sim/index.ts';
 import { crashPlaceText } from '../trace/crash-place.ts';
@@ -158,7 +157,7 @@ function crashFacts(
     const place = id === undefined ? '' : ` ${crashPlaceText(records, crash, id)}`;
     return [{ crash, end: place + wipe + end }];
   });
-  const groups = groupBy(crashes, ({ crash, end }) => `${crash.timeUs} ${crash.label} ${end}`);
+  const groups = Map.groupBy(crashes, ({ crash, end }) => `${crash.timeUs} ${crash.label} ${end}`);
   return [...groups.values()].map((group) => {
     const { crash, end } = group[0]!;
     // A node that restarts at once can crash again at the same time.

@@ -1,5 +1,4 @@
 /** Words the loop of a stall: each repeated step once, with its count and its changing numbers. */
-import { groupBy } from '../../common/group-by.ts';
 import { byName } from '../../common/lists.ts';
 import { differences, isEqual, pathText } from './differences.ts';
 import { byTime, timeText, WHOLE, type Fact, type Past, type Row } from './fact.ts';
@@ -24,7 +23,7 @@ export function loopRows({ loop }: Stall, { subject }: Past, maxSteps: number): 
   // The kinds of step take turns, so that the variants of one request do not displace the others.
   const kindOf = ({ facts: [first] }: Repetition): string =>
     `${first!.name ?? first!.type} ${isLost(first!)}`;
-  const shown = [...groupBy(ranked, kindOf).values()]
+  const shown = [...Map.groupBy(ranked, kindOf).values()]
     .flatMap((same) => same.map((one, turn) => ({ one, turn })))
     .filter(({ one, turn }) => turn === 0 || !isLost(one.facts[0]!))
     .toSorted((a, b) => a.turn - b.turn)
@@ -95,7 +94,7 @@ function isSameStep(a: Fact, b: Fact): boolean {
 
 /** Returns the first step that is not a stray one, such as the last request of an old leader. */
 function firstTypical(facts: readonly Fact[]): Fact {
-  const links = [...groupBy(facts, linkOf).values()];
+  const links = [...Map.groupBy(facts, linkOf).values()];
   const most = Math.max(...links.map(({ length }) => length));
   return links.find(({ length }) => length > STRAY_SHARE * most)![0]!;
 }
@@ -105,7 +104,7 @@ function trendText(facts: readonly Fact[]): string {
   const middle = facts[facts.length >> 1]!;
   const later = changedNumbers(middle, facts.at(-1)!);
   // A number that differs only between nodes, such as a candidate's ID, has no trend.
-  const byNode = groupBy(facts, ({ sender, nodes }) => sender ?? nodes[0]);
+  const byNode = Map.groupBy(facts, ({ sender, nodes }) => sender ?? nodes[0]);
   const changing = [...byNode.values()].map((own) => changedNumbers(own[0]!, own.at(-1)!));
   const trends = [...changedNumbers(facts[0]!, middle)].flatMap(([name, [first, between]]) => {
     if (!changing.some((numbers) => numbers.has(name))) return [];

@@ -2,7 +2,6 @@
  * Splits a run that has missed a deadline into a stem and a loop, as TLC shows a failure of
  * liveness. The loop consists of the steps that were still being repeated at the end.
  */
-import { groupBy } from '../../common/group-by.ts';
 import { byTime, type Fact, type Past } from './fact.ts';
 import { FAULT_KINDS } from './faults.ts';
 import { outlineOf } from './outline.ts';
@@ -112,7 +111,7 @@ function loopOf(steps: readonly Fact[], calm: Period): Repetition[] {
   const shapeOf = (fact: Fact): string =>
     `${fact.record?.kind === 'lost'} ${fact.isOfKilled} ${fact.name} ` +
     outlines.get(texts.get(fact)!)!;
-  const groups = [...groupBy(steps, shapeOf).values()];
+  const groups = [...Map.groupBy(steps, shapeOf).values()];
   const recurring = new Set(groups.filter((group) => recurs(group, calm)));
   const others = groups.filter((group) => !recurring.has(group)).flat();
   const newUs = lastTimeOf(others, calm);
@@ -122,12 +121,12 @@ function loopOf(steps: readonly Fact[], calm: Period): Repetition[] {
     calm,
   );
   const found = [...recurring].flatMap((group) => {
-    const exact = [...groupBy(group, (fact) => `${linkOf(fact)} ${texts.get(fact)}`).values()]
+    const exact = [...Map.groupBy(group, (fact) => `${linkOf(fact)} ${texts.get(fact)}`).values()]
       .flatMap((same) => lastSeries(same, calm))
       .toSorted(byTime);
     if (exact.length > 0 && 2 * since(exact, newUs).length >= since(group, newUs).length)
-      return [...groupBy(exact, (fact) => texts.get(fact)).values()];
-    const links = [...groupBy(since(group, risingUs), linkOf).values()];
+      return [...Map.groupBy(exact, (fact) => texts.get(fact)).values()];
+    const links = [...Map.groupBy(since(group, risingUs), linkOf).values()];
     // A few occurrences on a link cannot show that it has stopped.
     const live = links.filter((own) => own.length < 2 * ROUNDS_MIN || recurs(own, calm));
     return [lastSeries(live.flat().toSorted(byTime), calm)].filter(({ length }) => length > 0);

@@ -5,7 +5,6 @@ import type { Plan } from '../../definitions/define/plan.ts';
 import type { Scenario } from '../../definitions/define/scenario.ts';
 import type { Span } from '../../definitions/define/span.ts';
 import type { Tester } from '../../definitions/define/tester.ts';
-import { groupBy } from '../../common/group-by.ts';
 
 /** The nodes of one plan, classified by the declaration of its cluster. */
 export interface Topology {
@@ -74,7 +73,7 @@ export function topologyOf(
     ({ id, isClient }) => cluster?.isClient?.(id) ?? (isClient && (!declared || entries.has(id))),
   );
   const regionOf = (id: string): string | undefined => world.machine(id).labels['region'];
-  const byDisk = groupBy(nodes, ({ id }) => world.machine(id).disk);
+  const byDisk = Map.groupBy(nodes, ({ id }) => world.machine(id).disk);
   const absentRoles = new Map(Object.entries(cluster?.absentRoles?.(params) ?? {}));
   const limits = scenario.crashLimits?.(params);
   const clientsRestart = limits?.clientsRestart ?? !isBuiltIn;

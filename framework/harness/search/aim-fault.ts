@@ -5,7 +5,6 @@
 import type { Random } from '../../../sim/index.ts';
 import type { AutoFaultKind } from '../../definitions/define/auto-faults.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
-import { groupBy } from '../../common/group-by.ts';
 import type { ObservedPlan } from './internal/add-faults.ts';
 import { logUniform, longestFaultMs } from './internal/durations.ts';
 import { exposedTargets } from './exposure.ts';
@@ -45,7 +44,7 @@ export function withAimedFault(
   const open = [...seen.sites.groups.values()]
     .map(({ stored }) => stored.filter(({ atUs }) => atUs >= fromUs))
     .filter((sites) => sites.length > 0);
-  const byKind = groupBy(open, ([first]) => first!.kind);
+  const byKind = Map.groupBy(open, ([first]) => first!.kind);
   const timersMs = [...seen.timersMs].toSorted((a, b) => b - a);
   for (let attempt = 0; attempt < ATTEMPTS && kinds.length > 0; attempt++) {
     const kind = random.pick(kinds);
@@ -66,7 +65,7 @@ export function withAimedFault(
  * previous fault and leave time for the consequences to show.
  */
 function pickSite(groups: readonly (readonly AimPoint[])[], random: Random): AimPoint {
-  const steps = [...groupBy(groups, ([first]) => stepName(first!)).values()];
+  const steps = [...Map.groupBy(groups, ([first]) => stepName(first!)).values()];
   const sites = random.pick(random.pick(steps));
   return random.chance(1, 2) ? random.pick(sites) : sites[logUniform(sites.length, random) - 1]!;
 }

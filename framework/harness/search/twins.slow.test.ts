@@ -6,7 +6,6 @@ import { Trace } from '../../../sim/index.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
 import type { Scenario } from '../../definitions/define/scenario.ts';
 import { addExtents, type SearchExtent } from '../../definitions/define/search-extent.ts';
-import { groupBy } from '../../common/group-by.ts';
 import { checkFixed } from '../regression/check-fixed.ts';
 import { makePlan, startOfSearch } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
@@ -21,7 +20,7 @@ const PROGRAMS_PER_WEAKNESS = process.env['FAULTLAB_DEEP'] === '1' ? Infinity : 
 
 const generated = [...(await fc.sample(twinSpecs, { seed: 1, numRuns: 1000 })).entries()];
 const programs = [
-  ...groupBy(generated, ([, { weakness }]) => JSON.stringify(weakness)).values(),
+  ...Map.groupBy(generated, ([, { weakness }]) => JSON.stringify(weakness)).values(),
 ].flatMap((same) => same.slice(0, PROGRAMS_PER_WEAKNESS));
 
 const run = (scenario: Scenario, plan: Plan, how: Partial<RunOptions> = {}): Promise<Run> =>

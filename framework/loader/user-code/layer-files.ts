@@ -1,5 +1,4 @@
 /** Finds the files that export layers in a folder, which stands for the union of their exports. */
-import { groupBy } from '../../common/group-by.ts';
 import { shortHash } from './compile.ts';
 import type { DeclaredExport } from './declared-exports.ts';
 import { isTypoOf } from './internal/layer-names.ts';
@@ -38,7 +37,7 @@ export async function withLoadedExports(
   const wanted = possible.filter(({ name }) => !isComplete || layers.includes(name));
   const exports = [...declared];
   const imports = new Map<string, readonly string[]>();
-  for (const [file, own] of groupBy(wanted, (one) => one.file)) {
+  for (const [file, own] of Map.groupBy(wanted, (one) => one.file)) {
     const info = await inspectFile(folder.pathOf(file));
     const isLoaded = typeof info === 'object';
     // A file that does not load is blamed for a layer that it mentions, if no other file has it.

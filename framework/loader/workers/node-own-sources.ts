@@ -3,7 +3,6 @@ import { dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { packageFile } from '../../common/node-package-file.ts';
-import { groupBy } from '../../common/group-by.ts';
 import { runUserStep } from '../../definitions/judge/user-step.ts';
 
 /** The fixed folder that the bundled command reports in stack traces; see cli/build/load.cjs. */
@@ -65,7 +64,7 @@ function isOwnStack(stack: string): boolean {
 export function ownFunctionsIn(stacks: readonly string[]): string[] | undefined {
   if (2 * stacks.filter(isOwnStack).length <= stacks.length) return undefined;
   const running = stacks.flatMap((stack) => sourceFrames(stack).slice(0, 1));
-  const byFunction = groupBy(running, (frame) => frame.replaceAll(/^\s*at |:\d+:\d+/g, ''));
+  const byFunction = Map.groupBy(running, (frame) => frame.replaceAll(/^\s*at |:\d+:\d+/g, ''));
   return [...byFunction].toSorted(([, a], [, b]) => b.length - a.length).map(([name]) => name);
 }
 

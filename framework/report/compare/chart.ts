@@ -1,5 +1,4 @@
 /** Draws one quantity of a comparison against its first variable, with a line per other value. */
-import { groupBy } from '../../common/group-by.ts';
 import type { Spread } from '../../harness/sweep/quantities.ts';
 import { scaleOf } from '../figure/scale.ts';
 import { dot, pointsOf, type Place } from '../figure/series.ts';
@@ -65,7 +64,7 @@ function drawChart(
     ),
     title: heading,
   };
-  const lines = [...groupBy(rows, (row) => rowName({ values: row.values.slice(1) }))];
+  const lines = [...Map.groupBy(rows, (row) => rowName({ values: row.values.slice(1) }))];
   // A plot has at most as many lines as there are colours.
   for (let first = 0; first < lines.length; first += COLOURS.length) {
     const shown = lines.slice(first, first + COLOURS.length);

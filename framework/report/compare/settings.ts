@@ -1,5 +1,4 @@
 /** States the settings that the rows of a comparison share, and those in which they differ. */
-import { groupBy } from '../../common/group-by.ts';
 import { rounded } from '../text/measurements.ts';
 import { counted } from '../text/run.ts';
 import { rowsName, type Row } from './row.ts';
@@ -13,7 +12,7 @@ export function settingLines(all: readonly Row[]): string[] {
   const entries = rows.flatMap((row) =>
     settingsOf(row).map(([name, value]) => ({ row, name, text: settingText(name, value) })),
   );
-  const settings = [...groupBy(entries, ({ text }) => text)]
+  const settings = [...Map.groupBy(entries, ({ text }) => text)]
     .filter(([, same]) => same.length < rows.length || !PROFILES.has(same[0]!.name))
     .toSorted(([, a], [, b]) => b.length - a.length)
     .map(([text, same]) => {
@@ -27,7 +26,7 @@ export function settingLines(all: readonly Row[]): string[] {
           );
       return { text, where };
     });
-  return [...groupBy(settings, ({ where }) => where)].map(
+  return [...Map.groupBy(settings, ({ where }) => where)].map(
     ([where, same]) => `${where}: ${same.map(({ text }) => text).join(', ')}`,
   );
 }

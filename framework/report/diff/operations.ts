@@ -1,4 +1,3 @@
-import { groupBy } from '../../common/group-by.ts';
 import type { HistoryLine } from '../../definitions/define/history.ts';
 import { toJson } from '../json.ts';
 
@@ -26,7 +25,7 @@ export function compareOperations(
   b: readonly HistoryLine[],
 ): Operations {
   const byClient = (lines: readonly HistoryLine[]): ReadonlyMap<string, HistoryLine[]> =>
-    groupBy(lines, ({ client }) => client);
+    Map.groupBy(lines, ({ client }) => client);
   const [byA, byB] = [byClient(a), byClient(b)];
   const changes: OperationChange[] = [];
   let same = 0;

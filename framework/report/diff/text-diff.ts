@@ -1,5 +1,4 @@
 import pc from 'picocolors';
-import { groupBy } from '../../common/group-by.ts';
 import { fieldsText } from '../../common/value-text.ts';
 import { failureLine } from '../failed-check.ts';
 import { Messages } from '../../explain/trace/messages.ts';
@@ -76,7 +75,7 @@ function head(side: string, { name, result }: ComparedRun, width: number): strin
 function planLines({ a, b, plans }: Comparison, width: number): string[] {
   if (a.plan === undefined || b.plan === undefined) return [''];
   if (plans.length === 0) return ['', 'The plans are the same.', ''];
-  const sorts = groupBy(plans, ({ sort }) => sort);
+  const sorts = Map.groupBy(plans, ({ sort }) => sort);
   return [
     '',
     'The plans differ:',

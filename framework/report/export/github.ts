@@ -1,4 +1,3 @@
-import { groupBy } from '../../common/group-by.ts';
 import type { RunResult } from '../../definitions/judge/result.ts';
 import { failureTitle } from '../failed-check.ts';
 import { seconds, spelled } from '../text/run.ts';
@@ -44,7 +43,7 @@ const MAX_ANNOTATIONS = 10;
  * says how many were omitted.
  */
 export function limitAnnotations(lines: readonly string[]): string[] {
-  return [...groupBy(lines, (line) => /^::(\w+)/.exec(line)![1]!)].flatMap(([level, own]) => {
+  return [...Map.groupBy(lines, (line) => /^::(\w+)/.exec(line)![1]!)].flatMap(([level, own]) => {
     if (own.length <= MAX_ANNOTATIONS) return own;
     const shown = own.slice(0, MAX_ANNOTATIONS - 1);
     const more = `${own.length - shown.length} more`;

@@ -3,7 +3,6 @@ import type { SweepSummary } from '../../harness/sweep/summary.ts';
 import { attributes, escaped } from './xml.ts';
 import { sum } from '../../common/sum.ts';
 import { plainFailure, runFailure, type TestCase } from './test-case.ts';
-import { groupBy } from '../../common/group-by.ts';
 import { failureOf } from '../../definitions/judge/run-failure.ts';
 import type { OtherRun } from '../../harness/sweep/other-tests.ts';
 
@@ -59,7 +58,7 @@ export function otherTestCases(
 
 /** Formats test cases as one JUnit test suite per group, for {@link junitFile}. */
 export function junitSuites(cases: readonly TestCase[]): string[] {
-  const suites = groupBy(cases, ({ suite }) => suite);
+  const suites = Map.groupBy(cases, ({ suite }) => suite);
   return Array.from(suites, ([name, own]) => suiteElement(name, own));
 }
 

@@ -2,7 +2,6 @@ import { topicOf, topics, type TraceRecord } from '../../../sim/index.ts';
 import { answerField } from '../../explain/questions/field-answer.ts';
 import { wholePast } from '../../explain/questions/whole-past.ts';
 import { parsePath } from '../../explain/state/field-path.ts';
-import { groupBy } from '../../common/group-by.ts';
 import type { Recording } from '../../definitions/recording/recording.ts';
 import type { StateRequest } from '../../definitions/recording/state-log.ts';
 import { changeText, SOURCE_NOTES } from '../text/field-lines.ts';
@@ -99,12 +98,12 @@ async function atField(
   const recording = await recordState({ name: path[0] });
   const answer = answerField(wholePast(run.trace), path, recording);
   if (typeof answer === 'string') throw new StepError(answer);
-  const byNode = groupBy(answer.changes, (change) => change.node);
+  const byNode = Map.groupBy(answer.changes, (change) => change.node);
   if (!byNode.has(node))
     throw new StepError(
       `${field} never changes on ${node}, only on ${[...byNode.keys()].join(', ')}`,
     );
-  const byEvent = groupBy(byNode.get(node)!, ({ event }) => event);
+  const byEvent = Map.groupBy(byNode.get(node)!, ({ event }) => event);
   const describe = (event: number): string[] => [
     ...byEvent
       .get(event)!

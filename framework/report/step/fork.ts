@@ -1,4 +1,3 @@
-import { groupBy } from '../../common/group-by.ts';
 import type { MessageOverride, OverrideFate, TraceRecord } from '../../../sim/index.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
 import { messageOf } from '../../explain/trace/messages.ts';
@@ -16,7 +15,7 @@ type Message = Pick<MessageOverride, 'link' | 'type' | 'n'>;
 
 /** Returns one record for each message that an event receives or sends. */
 export function messagesOf(records: readonly TraceRecord[]): TraceRecord[] {
-  const groups = groupBy(records, messageOf);
+  const groups = Map.groupBy(records, messageOf);
   groups.delete(undefined);
   return [...groups.values()].map(([first]) => first as TraceRecord);
 }

@@ -6,7 +6,6 @@ import type { ChangeTexts, FieldChange } from '../../explain/state/field-changes
 import { Exchanges } from '../../explain/timeline/exchanges.ts';
 import { fitting, timeText, type Past } from '../../explain/timeline/fact.ts';
 import { sentenceOf } from '../../explain/timeline/lines.ts';
-import { groupBy } from '../../common/group-by.ts';
 import type { Recording } from '../../definitions/recording/recording.ts';
 import { clean, padded } from '../fold.ts';
 import { sourceRows } from './explanation.ts';
@@ -59,7 +58,7 @@ export class FieldLines {
       else series.push([change]);
     }
     const isFolded = !isComplete && series.length + changes.length > LINES_MAX;
-    const latestFirst = [...groupBy(changes.toReversed(), statementOf).values()];
+    const latestFirst = [...Map.groupBy(changes.toReversed(), statementOf).values()];
     const groups = isFolded ? latestFirst.map((one) => one.toReversed()).toReversed() : series;
     const shown = isFolded ? inTurns(latestFirst.map(samplesOf)) : [...changes];
     if (isFolded) shown.splice(Math.max(groups.length, LINES_MAX - groups.length));
@@ -136,7 +135,7 @@ export function changeText({ path, old, value }: ChangeTexts): string {
 
 /** Ranks a statement's changes: the last on each node, the first of all, and then earlier ones. */
 function samplesOf(latestFirst: readonly FieldChange[]): FieldChange[] {
-  const byNode = [...groupBy(latestFirst, ({ node }) => node).values()];
+  const byNode = [...Map.groupBy(latestFirst, ({ node }) => node).values()];
   return [...new Set(inTurns(byNode).toSpliced(byNode.length, 0, latestFirst.at(-1)!))];
 }
 

@@ -1,4 +1,3 @@
-import { groupBy } from '../../common/group-by.ts';
 import type { Span } from '../../definitions/define/span.ts';
 import { byName } from '../../common/lists.ts';
 
@@ -16,7 +15,7 @@ const ROWS = 40;
  */
 export function timelineText(spans: readonly Span[], width: number): string {
   if (spans.length === 0) return '';
-  const byRow = groupBy(spans, ({ row }) => row);
+  const byRow = Map.groupBy(spans, ({ row }) => row);
   const rows = representativeRows(byRow).toSorted(byName);
   const margin = Math.max(...rows.map((row) => row.length)) + 4;
   const columns = Math.max(10, width - margin);

@@ -2,7 +2,6 @@
 import { ObjectHistory } from '../../explain/state/object-history.ts';
 import { stateGroups } from '../../explain/state/state-tree.ts';
 import { timeText } from '../../explain/timeline/fact.ts';
-import { groupBy } from '../../common/group-by.ts';
 import type { Recording } from '../../definitions/recording/recording.ts';
 import type { Trace } from '../../../sim/index.ts';
 
@@ -56,7 +55,7 @@ export class HeldState {
       );
       return entries.length === 0 ? [] : [{ ...group, entries }];
     });
-    const kinds = groupBy(groups, ({ title }) => title);
+    const kinds = Map.groupBy(groups, ({ title }) => title);
     return [...kinds].flatMap(([title, all]) => [
       ...all.slice(0, ALIKE_MAX).map(({ root: { from, isSingle }, entries }) => ({
         title: isSingle ? title : `${title}, from ${timeText(this.timeUs(from))} s`,

@@ -1,6 +1,5 @@
 import { NONE } from '../blocks/blocks.ts';
 import { TextFinder } from './text-finder.ts';
-import { groupBy } from '../../group-by.ts';
 
 /** Returned instead of an operation index when more than one write may have produced a string. */
 export const SEVERAL = -2;
@@ -38,7 +37,7 @@ export class Sources {
   private readonly byText: readonly SameText[];
 
   constructor(sources: readonly Source[]) {
-    const byText = groupBy(sources, ({ text }) => text);
+    const byText = Map.groupBy(sources, ({ text }) => text);
     this.finder = new TextFinder(byText.keys());
     this.byText = this.finder.texts.map((text) => {
       const same = byText.get(text)!.sort((a, b) => a.from - b.from);

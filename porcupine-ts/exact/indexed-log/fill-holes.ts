@@ -1,5 +1,4 @@
 import { NONE } from '../blocks/blocks.ts';
-import { groupBy } from '../../group-by.ts';
 
 /** A log index that must hold an entry, but that no completed append wrote. */
 export interface Hole {
@@ -37,7 +36,7 @@ export function fillHoles(
   fillers: readonly Filler[],
 ): readonly number[] | { readonly empty: Hole } {
   const byCall = fillers.toSorted((a, b) => a.callAt - b.callAt);
-  const byValue = groupBy(byCall, ({ value }) => value);
+  const byValue = Map.groupBy(byCall, ({ value }) => value);
   const taken = new Set<Filler>();
   const filled = holes.map(() => NONE);
   /**

@@ -1,6 +1,5 @@
 /** Reads the RPCs and the published state of each Raft group from a trace. */
 import { paperMethod, type PaperMethod } from '../../../raft/checking/rpc-names.ts';
-import { groupBy } from '../../../framework/common/group-by.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 
 /** The fields of the paper's requests. Indexes are numbered as the implementation numbers them. */
@@ -150,7 +149,7 @@ class HistoryReader {
     const names = new Set(known.map(([name]) => name));
     for (const { from, to } of this.exchanges) names.add(from).add(to);
     // The servers of a group have names such as g1.s0 and g1.s1.
-    const groups = groupBy([...names].toSorted(), (name) => name.replace(/\d+$/, ''));
+    const groups = Map.groupBy([...names].toSorted(), (name) => name.replace(/\d+$/, ''));
     return [...groups.values()]
       .filter((servers) => servers.length > 1)
       .map((servers) => {

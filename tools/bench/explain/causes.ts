@@ -1,7 +1,6 @@
 /** Plants bugs, and measures how often the report that `run` prints shows the faulty line. */
 import { resolve } from 'node:path';
 import { packageFile } from '../../../framework/common/node-package-file.ts';
-import { groupBy } from '../../../framework/common/group-by.ts';
 import { medianBy, withTempFolder } from '../measure.ts';
 import type { Cell, Table } from '../table.ts';
 import type { Bug, Program } from './bugs.ts';
@@ -60,7 +59,7 @@ export async function run({
         'max lines',
         'max columns',
       ],
-      rows: [...groupBy(all, ({ group }) => group), ['all', all] as const].map(([group, own]) =>
+      rows: [...Map.groupBy(all, ({ group }) => group), ['all', all] as const].map(([group, own]) =>
         summary(group, own),
       ),
       notes,

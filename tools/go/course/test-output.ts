@@ -1,5 +1,5 @@
 /** Interprets the output of one test, including the reports of library/runtime/report.go. */
-import { groupBy, largestGroups } from '../../../framework/common/group-by.ts';
+import { largestGroups } from '../../../framework/common/largest-groups.ts';
 import { describeRace, hasCompleteRaces, racesIn, type Race } from './races.ts';
 import { describeFrame, framesIn, isStudentFrame, type Frame } from './stacks.ts';
 
@@ -395,7 +395,7 @@ function blockedIn(report: string, context: OutputContext): BlockedGoroutines[] 
 
 /** Merges the goroutines that wait in the same way at the same place, most suspicious first. */
 export function mergeBlocked(blocked: readonly BlockedGoroutines[]): BlockedGoroutines[] {
-  const groups = groupBy(blocked, ({ reason, stack, holder }) =>
+  const groups = Map.groupBy(blocked, ({ reason, stack, holder }) =>
     JSON.stringify([reason, stack, holder]),
   );
   return [...groups.values()]

@@ -1,5 +1,4 @@
 /** Chooses the lines of a program's log that a report shows. */
-import { groupBy } from '../../../framework/common/group-by.ts';
 import type { LogLine } from '../../go/course/trace/node-outline.ts';
 
 /** Of a node's lines that differ only in their numbers, this many are shown. */
@@ -76,7 +75,7 @@ export class LogExcerpt {
  * @returns the text to show for each chosen line
  */
 function chooseLines(lines: readonly LogLine[], maxLines: number): Map<LogLine, string> {
-  const chosen = [...groupBy(lines, ({ node }) => node).values()]
+  const chosen = [...Map.groupBy(lines, ({ node }) => node).values()]
     .flatMap((own) => repetitionsIn(own).map((same, turn) => ({ same, turn })))
     .toSorted((a, b) => a.turn - b.turn)
     .slice(0, maxLines);
@@ -94,7 +93,7 @@ function repetitionsIn(lines: readonly LogLine[]): LogLine[][] {
     textsOfForm.set(form, [...texts, text]);
     return text;
   };
-  return [...groupBy(lines, shownText).values()];
+  return [...Map.groupBy(lines, shownText).values()];
 }
 
 function foldedText(same: readonly LogLine[]): string {

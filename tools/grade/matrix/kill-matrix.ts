@@ -2,7 +2,7 @@ import type { CourseCatch } from '../../../framework/pack/pack.ts';
 import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { median } from '../../../framework/harness/sweep/summary.ts';
 import { sum } from '../../../framework/common/sum.ts';
-import { largestGroups } from '../../../framework/common/group-by.ts';
+import { largestGroups } from '../../../framework/common/largest-groups.ts';
 
 /** The result of searching one range of seeds for a seed that catches a bug. */
 export interface SeedSearch {

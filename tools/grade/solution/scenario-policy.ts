@@ -6,7 +6,6 @@ import {
   parseSeedRange,
 } from '../../../framework/definitions/define/seed-range.ts';
 import { weighted, type GradedTest } from '../grading.ts';
-import { groupBy } from '../../../framework/common/group-by.ts';
 import type { GradeRow } from '../grade-rows.ts';
 import type { GradeJob } from './job.ts';
 import { MAX_FAILURES, TOO_MANY_FAILURES } from '../limits.ts';
@@ -100,7 +99,7 @@ function quickPolicy({ range, jobs, repeated = [] }: GradeJob): ScenarioPolicy {
       const additional = tests.filter(({ isOfficial }) => !isOfficial);
       budget = new QuickBudget(additional, testsAtATime);
       const chaos = additional.filter(({ isChaos }) => isChaos);
-      essential = [...groupBy(chaos, ({ part }) => part).values()].map(([first]) => first!);
+      essential = [...Map.groupBy(chaos, ({ part }) => part).values()].map(([first]) => first!);
     },
     skip: (test) => budget.skip(test),
     whyPointless(test, failed) {

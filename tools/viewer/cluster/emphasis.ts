@@ -1,5 +1,4 @@
 /** Decides which nodes and messages to highlight for a tutorial lesson or for a failed check. */
-import { groupBy } from '../../../framework/common/group-by.ts';
 import type { MessageHighlight } from '../../../framework/pack/lesson.ts';
 import type { VisibleMessage } from './message-marks.tsx';
 import type { DrawnMessage } from './messages.ts';
@@ -69,7 +68,7 @@ export function visibleMessages(player: Player): VisibleMessage[] {
 export function pinnedMessages(scene: Scene, emphasis: Emphasis): VisibleMessage[] {
   const highlights = emphasis.highlights.filter((highlight) => 'message' in highlight);
   const keyOf = ({ message, from, to }: MessageHighlight): string => `${message} ${from} ${to}`;
-  const repeats = groupBy(highlights, keyOf);
+  const repeats = Map.groupBy(highlights, keyOf);
   const groups = highlights
     .map((highlight) => {
       const same = repeats.get(keyOf(highlight))!;
@@ -111,7 +110,7 @@ function linksOf(
     const isOnLink = (from ?? message.from) === message.from && (to ?? message.to) === message.to;
     return message.type === type && isOnLink && sentUs >= fromUs && sentUs <= untilUs;
   });
-  return [...groupBy(matching, (message) => `${message.from} ${message.to}`).values()]
+  return [...Map.groupBy(matching, (message) => `${message.from} ${message.to}`).values()]
     .map((onLink) => prefer(onLink, ({ isBackground }) => !isBackground))
     .map((onLink) => prefer(onLink, (message) => hasEnded(scene, message, untilUs)));
 }

@@ -1,5 +1,4 @@
 /** Computes where the nodes of the cluster view are drawn. All lengths are in px. */
-import { groupBy } from '../../../framework/common/group-by.ts';
 import type { Layout } from '../../../framework/pack/cluster-view.ts';
 
 export interface Point {
@@ -132,7 +131,7 @@ function arrangeServers(
     const chain = idsOf(inside.toSorted((a, b) => a.place! - b.place!));
     return { places: [...above, ...row(chain, rest, MAX_RADIUS, 230)], boxes: [], chain };
   }
-  const groups = [...groupBy(inside, ({ group }) => group!)];
+  const groups = [...Map.groupBy(inside, ({ group }) => group!)];
   const columns = layout === 'regions' ? groups.length : columnsFor(groups.length, rest);
   // If there is only one replica group and other servers are drawn above it, put the group's
   // members in a row. No member then hides the arrows from the servers above to another member.

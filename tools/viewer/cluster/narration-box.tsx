@@ -1,6 +1,5 @@
 import type { VNode } from 'preact';
 import { hasSource } from '../model/recorded-code.ts';
-import { groupBy } from '../../../framework/common/group-by.ts';
 import { failureTitle } from '../../../framework/report/failed-check.ts';
 import { useStore, useValues } from '../app/hooks.ts';
 import type { Cause } from '../model/failure.ts';
@@ -71,7 +70,7 @@ type Listed = Pick<Cause, 'kind' | 'timeUs' | 'text'>;
 
 /** Returns the list entries for a failure's causes. Faults that started together share an entry. */
 function rowsOf(causes: readonly Listed[]): Listed[] {
-  const groups = groupBy(causes, (cause) => (cause.kind === 'fault' ? cause.timeUs : cause));
+  const groups = Map.groupBy(causes, (cause) => (cause.kind === 'fault' ? cause.timeUs : cause));
   return [...groups.values()].map((same) => {
     const texts = same.map(({ text }) => text);
     return { ...same[0]!, text: texts.join('; ') };

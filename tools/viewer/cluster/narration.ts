@@ -1,5 +1,4 @@
 /** Generates the sentences that describe a run's events during playback ("What just happened"). */
-import { groupBy } from '../../../framework/common/group-by.ts';
 import { wipedBy } from '../../../framework/explain/timeline/faults.ts';
 import { isForcedTimeout, lossText, OUTAGES } from '../model/fault-text.ts';
 import { roundNumbers, type Operation } from '../model/operations.ts';
@@ -38,7 +37,7 @@ export function narrationOf(
   const { data } = model;
   const notes = new Map<number, Note>();
   const add = (sentences: readonly Sentence[], isMinor: boolean = false): void => {
-    for (const [event, same] of groupBy(sentences, ([number]) => number)) {
+    for (const [event, same] of Map.groupBy(sentences, ([number]) => number)) {
       if (notes.has(event)) continue;
       const texts = [...new Set(same.map(([, sentence]) => sentence))];
       const more = texts.length > MAX_SENTENCES ? ` (${texts.length - MAX_SENTENCES} more)` : '';
@@ -87,7 +86,7 @@ function faultSentences({ data, faults }: RunModel, drawn: ReadonlySet<string>):
       continue;
     sentences.push([event, `A fault ${kind === 'fault' ? 'started' : 'ended'}: ${fault.text}.`]);
   }
-  for (const same of groupBy(changes, ({ event, words }) => `${event} ${words}`).values()) {
+  for (const same of Map.groupBy(changes, ({ event, words }) => `${event} ${words}`).values()) {
     const { event, words } = same[0]!;
     sentences.push([event, `${listText(same.map(({ node }) => node))} ${words}.`]);
   }
@@ -143,7 +142,7 @@ function isValueField(name: string): boolean {
 
 function messageSentences({ data }: RunModel, messages: readonly DrawnMessage[]): Sentence[] {
   const shown = messages.filter(({ isBackground, fate }) => !isBackground && fate !== 'duplicated');
-  const batches = groupBy(shown, ({ sent, label }) => `${data.event[sent]} ${label}`);
+  const batches = Map.groupBy(shown, ({ sent, label }) => `${data.event[sent]} ${label}`);
   return [...batches.values()].map((batch) => {
     const { from, label, sent, isReply } = batch[0]!;
     const receivers = listText([...new Set(batch.map(({ to }) => to))]);

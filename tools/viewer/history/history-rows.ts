@@ -1,4 +1,3 @@
-import { groupBy } from '../../../framework/common/group-by.ts';
 import { byName } from '../../../framework/common/lists.ts';
 import type { Annotation } from '../../../porcupine-ts/index.ts';
 import { stacked, type PlacedRow } from '../canvas/frame.ts';
@@ -53,7 +52,7 @@ export function historyRows(
   const shown = Array.from(data.client.keys()).filter(
     (operation) => part === undefined || data.partOf[operation] === part,
   );
-  const byClient = groupBy(shown, (operation) => data.client[operation] as number);
+  const byClient = Map.groupBy(shown, (operation) => data.client[operation] as number);
   const clients = [...byClient.keys()].toSorted((a, b) =>
     byName(data.clients[a] ?? '', data.clients[b] ?? ''),
   );
@@ -136,7 +135,7 @@ function remarksBy(
     given: readonly Annotation[],
     nameOf: (annotation: Annotation) => string,
   ): Map<string, Remark[]> =>
-    new Map([...groupBy(given, nameOf)].map(([name, group]) => [name, placed(group)]));
+    new Map([...Map.groupBy(given, nameOf)].map(([name, group]) => [name, placed(group)]));
   return {
     tags: each(tagged, ({ tag }) => tag ?? ''),
     clients: each(others, ({ clientId }) => String(clientId)),

@@ -1,5 +1,4 @@
 import { hasTrait } from '../../../sim/faults/facts.ts';
-import { groupBy } from '../../../framework/common/group-by.ts';
 import { countMentions, partsOfSubject } from '../../../framework/definitions/judge/subject.ts';
 import type { FaultSpan } from '../../../framework/explain/trace/fault-spans.ts';
 import { slowFrom } from '../../../framework/explain/trace/messages.ts';
@@ -116,7 +115,7 @@ function writersOf(
   const writers = all.filter(
     (operation) => operation.fromUs <= untilUs && subject.has(valueOf(operation)),
   );
-  return [...groupBy(writers, valueOf).values()].filter((same) => same.length === 1).flat();
+  return [...Map.groupBy(writers, valueOf).values()].filter((same) => same.length === 1).flat();
 }
 
 /** Returns the messages that an operation's client sent or was sent during the operation. */
@@ -190,7 +189,7 @@ function lateMessages(data: RunData, flights: Flights): (flight: number) => bool
     /delivered|delayed/.test(flights.fateOf(i)),
   );
   const limits = new Map(
-    [...groupBy(arrived, linkOf)]
+    [...Map.groupBy(arrived, linkOf)]
       .filter(([, same]) => same.length > 1)
       .map(([link, same]) => [link, slowFrom(same.map(tookUs))]),
   );

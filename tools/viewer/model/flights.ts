@@ -1,4 +1,3 @@
-import { groupBy } from '../../../framework/common/group-by.ts';
 import { lowerBound } from '../../../framework/common/lists.ts';
 import { MessageIndex, type Incident } from '../../../framework/explain/trace/message-index.ts';
 import { slowFrom } from '../../../framework/explain/trace/messages.ts';
@@ -144,7 +143,7 @@ function markSlow(data: RunData, flights: Flights): void {
   const plain = Array.from(flights.fate.keys()).filter((i) => flights.fate[i] === arrived);
   const tookUs = (i: number): number =>
     (flights.untilUs[i] as number) - (flights.fromUs[i] as number);
-  const byType = groupBy(plain, (i) => data.label[flights.sent[i] as number] as number);
+  const byType = Map.groupBy(plain, (i) => data.label[flights.sent[i] as number] as number);
   for (const same of byType.values()) {
     const slowUs = slowFrom(same.map(tookUs));
     for (const i of same) if (tookUs(i) >= slowUs) flights.fate[i] = fates.indexOf('delayed');

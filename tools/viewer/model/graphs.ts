@@ -2,7 +2,6 @@ import { lowerBound } from '../../../framework/common/lists.ts';
 import { fates, type Flights } from './flights.ts';
 import type { RunData } from './run-data.ts';
 import { percentile } from '../../../framework/common/percentile.ts';
-import { groupBy } from '../../../framework/common/group-by.ts';
 import type { PageWork } from '../../../framework/report/page/page-work.ts';
 import { niceStep } from '../time/ticks.ts';
 import { lengthOf, momentAt, placeOf, type TimeWindow } from '../time/time-window.ts';
@@ -79,7 +78,7 @@ const OUTCOME_HUES = [2, 4, 1, 3, 6];
 
 function workGraphs({ unit, endUs, outcomes, callUs, latencyUs }: PageWork): Graph[] {
   if (endUs.length === 0) return [];
-  const byOutcome = groupBy([...outcomes.keys()], (i) => outcomes[i]!);
+  const byOutcome = Map.groupBy([...outcomes.keys()], (i) => outcomes[i]!);
   const frequent = [...byOutcome].toSorted(([, a], [, b]) => b.length - a.length);
   const names = [...new Set(['OK', ...frequent.map(([name]) => name)])];
   const lines = OUTCOME_HUES.slice(0, names.length).map((hue, i): GraphLine => {

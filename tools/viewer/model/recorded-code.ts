@@ -12,7 +12,6 @@ import type {
   CodeStep,
   Write,
 } from '../../../framework/definitions/recording/recording.ts';
-import { groupBy } from '../../../framework/common/group-by.ts';
 import type { RunData } from './run-data.ts';
 import { colouredLines, type Piece } from './syntax.ts';
 import { Why } from './why.ts';
@@ -69,7 +68,7 @@ export class RecordedCode {
     const { state } = data.recording;
     this.history = state && new ObjectHistory(state);
     this.nodes = new Set((state?.roots ?? this.events).map(({ node }) => node));
-    this.byEvent = groupBy(this.events, ({ event }) => event);
+    this.byEvent = Map.groupBy(this.events, ({ event }) => event);
     this.byLine = data.recording.files.map(() => new Map());
     for (const one of this.events) {
       for (const step of one.steps) {

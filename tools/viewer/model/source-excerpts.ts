@@ -1,6 +1,5 @@
 /** Chooses the parts of the source files to show for an event. */
 import type { GraphStep } from '../../../framework/explain/code/graph.ts';
-import { groupBy } from '../../../framework/common/group-by.ts';
 
 /** Consecutive lines of a file, which are shown or folded together. */
 export interface LineRange {
@@ -27,8 +26,8 @@ export function linesThatRan(
   const choose = (runs: readonly GraphStep[]): GraphStep =>
     runs.findLast(({ order }) => order <= until) ?? runs[0]!;
   return new Map(
-    [...groupBy(steps, ({ site }) => site.file)].map(([file, own]) => {
-      const byLine = [...groupBy(own, ({ site }) => site.line)];
+    [...Map.groupBy(steps, ({ site }) => site.file)].map(([file, own]) => {
+      const byLine = [...Map.groupBy(own, ({ site }) => site.line)];
       return [file, new Map(byLine.map(([line, runs]) => [line, choose(runs)]))];
     }),
   );

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../framework/common/group-by.ts';
 import type { FaultAction } from '../../../sim/index.ts';
 import { attemptSpec, gradeAttempt } from '../../../framework/pack/challenge.ts';
 import { isFaultMove, isMessageMove, type Move } from '../../../framework/pack/moves.ts';
@@ -452,7 +451,7 @@ export class Session {
     const isDefault =
       this.config.recorded === undefined && spec.scenario === system.playground.scenario;
     const servers = this.player.app.model.data.cluster.nodes.filter(({ isClient }) => !isClient);
-    const kinds = groupBy(servers, ({ id }) => id.replaceAll(/\d+/g, ''));
+    const kinds = Map.groupBy(servers, ({ id }) => id.replaceAll(/\d+/g, ''));
     const isConsistent = [...kinds.values()].every(
       (kind) => new Set(kind.map(({ id }) => Object.hasOwn(names, id))).size === 1,
     );

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../framework/common/group-by.ts';
 import { xOf } from '../canvas/frame.ts';
 import { isReply } from '../model/run-model.ts';
 import { cross } from './draw-lanes.ts';
@@ -46,7 +45,7 @@ export function arrowOf(diagram: DiagramFrame, i: number): Arrow | undefined {
 }
 
 export function drawFlights(diagram: DiagramFrame): void {
-  for (const [key, members] of groupBy(diagram.arrows, (i) => styleKey(diagram, i)))
+  for (const [key, members] of Map.groupBy(diagram.arrows, (i) => styleKey(diagram, i)))
     drawGroup(diagram, key, members);
 }
 

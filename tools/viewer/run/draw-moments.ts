@@ -1,4 +1,3 @@
-import { groupBy } from '../../../framework/common/group-by.ts';
 import { xOf } from '../canvas/frame.ts';
 import type { PlacedMoment } from '../model/moments.ts';
 import type { DiagramFrame } from './diagram-frame.ts';
@@ -23,7 +22,7 @@ export function placeMoments(diagram: DiagramFrame): MomentMark[] {
   const { model, laneY, laneTop, laneHeight, width } = diagram;
   const marks: MomentMark[] = [];
   const numbered = model.moments.filter(({ number }) => number !== undefined);
-  for (const [node, own] of groupBy(numbered, ({ nodes }) => nodes[0])) {
+  for (const [node, own] of Map.groupBy(numbered, ({ nodes }) => nodes[0])) {
     const lane = model.lanes.findIndex(({ id }) => id === node);
     const lineY = laneY[lane] ?? NaN;
     if (Number.isNaN(lineY)) continue;

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../framework/common/group-by.ts';
 import type { OwnershipView, TableView } from '../../../framework/pack/view.ts';
 import { namesRow, type Focus } from '../model/focus.ts';
 import type { Fact } from '../model/over-time.ts';
@@ -103,7 +102,7 @@ export function namedFacts(model: RunModel, focus: Focus): ReadonlyMap<string, r
     const facts = [...(isChecked ? nodeFacts.factsOf(node).filter(isNamed) : []), ...entries];
     return facts.map((fact) => ({ node, fact }));
   });
-  const byNode = groupBy(all.slice(0, NAMED_FACTS_MAX), ({ node }) => node);
+  const byNode = Map.groupBy(all.slice(0, NAMED_FACTS_MAX), ({ node }) => node);
   named.set(focus, new Map([...byNode].map(([node, own]) => [node, own.map(({ fact }) => fact)])));
   return named.get(focus)!;
 }

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../framework/common/group-by.ts';
 import { sum } from '../../../framework/common/sum.ts';
 import { stacked } from '../canvas/frame.ts';
 import type { FaultSpan } from '../../../framework/explain/trace/fault-spans.ts';
@@ -34,11 +33,11 @@ export interface RowParts {
 
 /** @param window the time range in which the names of the faults should have room */
 export function rowParts({ faults, operations, data }: RunModel, window: TimeWindow): RowParts {
-  const byClient = groupBy(operations.all, ({ client }) => client);
+  const byClient = Map.groupBy(operations.all, ({ client }) => client);
   const timed = data.about.spans.map((span): TimedSpan => {
     return { span, fromUs: span.fromMs * 1000, untilUs: span.toMs * 1000 };
   });
-  const byRow = groupBy(timed, ({ span }) => span.row);
+  const byRow = Map.groupBy(timed, ({ span }) => span.row);
   const named = onTracks(faults, data.endUs, Infinity, (one) => withName(one, data.endUs, window));
   return {
     faults:

@@ -1,6 +1,5 @@
 /** Describes the nodes that a cluster has lost, and says if their loss excuses the service. */
 import { nodesOf } from '../../../../sim/faults/target.ts';
-import { groupBy } from '../../../common/group-by.ts';
 import type { ProgressEffect } from '../fault-effects.ts';
 import { survivorsOf, type Survivors } from '../survivors.ts';
 import type { Topology } from '../topology.ts';
@@ -44,7 +43,7 @@ export function statesOf(
 
 /** Returns one phrase per state, such as `s0, s1 were down`. */
 export function lossTexts(states: readonly NodeState[]): string[] {
-  return [...groupBy(states, ([, state]) => state)].map(([state, lost]) => {
+  return [...Map.groupBy(states, ([, state]) => state)].map(([state, lost]) => {
     const who =
       lost.length > MAX_NAMED_NODES ? `${lost.length} nodes` : lost.map(([id]) => id).join(', ');
     return `${who} ${lost.length === 1 ? 'was' : 'were'} ${state}`;

@@ -2,7 +2,6 @@
 import type { Scenario } from '../../../definitions/define/scenario.ts';
 import { ineffectiveFaults } from '../../experiment/internal/ineffective.ts';
 import { healingMs } from '../../experiment/load.ts';
-import { groupBy } from '../../../common/group-by.ts';
 import type { ScenarioTester } from '../scenario-tester.ts';
 import { isTimedClient } from '../../../definitions/define/follow-faults.ts';
 import {
@@ -114,7 +113,7 @@ export function measureClients(
   const record = workRecordOf(scenario, tester);
   const windows = namedWindows(tester, record.untilUs);
   const { faultTimes } = tester.world;
-  const clients = [...groupBy(record.items, ({ client }) => client)];
+  const clients = [...Map.groupBy(record.items, ({ client }) => client)];
   const requestedRate = record.requestedRate && record.requestedRate / clients.length;
   return Object.fromEntries(
     clients.map(([id, items]) => [

@@ -2,7 +2,6 @@
  * Finds the times at which the copy of a request can do harm. A copy that is harmless at once and
  * at the end may still meet one state in between, such as the sender's next lease.
  */
-import { groupBy } from '../../../common/group-by.ts';
 import type { ObservedPlan } from './add-faults.ts';
 import { longestFaultMs } from './durations.ts';
 import type { AimPoint } from './sites.ts';
@@ -21,7 +20,7 @@ export function copyDelaysMs(
 ): (site: AimPoint) => number[] {
   const sites = [...seen.sites.groups.values()].flatMap(({ stored }) => stored);
   const changesUs = new Map<string, number[]>();
-  for (const [node, own] of groupBy(sites, (site) => site.node)) {
+  for (const [node, own] of Map.groupBy(sites, (site) => site.node)) {
     // A node without a disk has its state in memory, and may change that whenever it acts.
     const kind = seen.diskUsers.has(node) ? 'write' : 'instant';
     const times = new Set(own.filter((site) => site.kind === kind).map(({ atUs }) => atUs));

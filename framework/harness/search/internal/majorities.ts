@@ -1,5 +1,4 @@
 import type { InterceptedMessage } from '../../../../sim/index.ts';
-import { groupBy } from '../../../common/group-by.ts';
 import type { Strategy } from './injector.ts';
 
 /** The number of rounds after which the network works normally again. */
@@ -63,7 +62,7 @@ export const scatteredBroadcasts: Strategy = (injector) => {
   const toServers = survey.messages.filter(({ to }) => servers.includes(to));
   /** The servers that receive each type of message. */
   const receivers = new Map<string, string[]>();
-  for (const [type, messages] of groupBy(toServers, (one) => one.type))
+  for (const [type, messages] of Map.groupBy(toServers, (one) => one.type))
     receivers.set(type, [...new Set(messages.map(({ to }) => to))]);
   const maxLateTimeouts = random.pick([0.5, 1, 1, 3]);
   /** For each type of message, true if it is late in this run. */

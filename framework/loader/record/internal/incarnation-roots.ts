@@ -2,7 +2,6 @@
  * Decides for how long a scope or an instance is part of a node's state. JavaScript does not reveal
  * what a closure or a timer keeps alive, but a replay knows what the code is still going to use.
  */
-import { groupBy } from '../../../common/group-by.ts';
 import type { StateRoot } from '../../../definitions/recording/state-log.ts';
 import type { Mirror } from './mirrors.ts';
 import { Scope } from './scope.ts';
@@ -55,7 +54,7 @@ export class IncarnationRoots {
    * @param crash the event that has ended the incarnation, if any
    */
   finish(node: string, crash: number | undefined): StateRoot[] {
-    const kinds = groupBy([...this.usages.values()], ({ mirror: { object, logged } }) =>
+    const kinds = Map.groupBy([...this.usages.values()], ({ mirror: { object, logged } }) =>
       object instanceof Scope ? `${object.site} ${object.captured.join()}` : logged.name,
     );
     return [...kinds.values()].flatMap((same) => {

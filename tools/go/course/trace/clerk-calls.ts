@@ -1,5 +1,4 @@
 /** Finds the call of a clerk or controller that a failed test is about, and lists its RPCs. */
-import { groupBy } from '../../../../framework/common/group-by.ts';
 import type { TestOutcome } from '../test-output.ts';
 import { groupOf } from './raw-trace.ts';
 import { errOf, type Rpc } from './rpcs.ts';
@@ -72,7 +71,7 @@ export function describeCall(call: ClerkCall): string {
     returned === undefined ? 'has not returned' : `returned at ${(returned.ns / 1e9).toFixed(3)} s`;
   const isShort = rpcs.length <= MAX_KINDS;
   const kinds = [
-    ...groupBy(rpcs, (rpc) =>
+    ...Map.groupBy(rpcs, (rpc) =>
       isShort ? rpcs.indexOf(rpc) : [rpc.method, groupOf(rpc.to ?? ''), outcomeOf(rpc)].join(),
     ).values(),
   ].toSorted((a, b) => a.at(-1)!.sentNs - b.at(-1)!.sentNs);

@@ -2,7 +2,6 @@
  * Explains the tester's verdict "history is not linearizable", by checking the operations that it
  * has recorded with the same rules.
  */
-import { groupBy } from '../../../../framework/common/group-by.ts';
 import { explainViolation } from '../../../../framework/definitions/judge/explain-violation.ts';
 import { MAX_STEPS } from '../../../../framework/definitions/judge/linearizable.ts';
 import {
@@ -103,7 +102,7 @@ function explainAppends(operations: readonly ClerkOperation[]): HistoryFinding |
     };
   });
   // The earliest contradiction of any key is the least likely to follow from another bug.
-  const [first] = [...groupBy(exact, ({ input }) => input.key).values()]
+  const [first] = [...Map.groupBy(exact, ({ input }) => input.key).values()]
     .flatMap((own) => {
       const violation = contradiction(appendModel, own);
       return violation === undefined ? [] : [{ own, violation, wrong: own[violation.index]! }];

@@ -4,7 +4,7 @@
  */
 import type { Start } from '../../../../framework/definitions/recording/recording.ts';
 import type { CitedMessage } from '../../../../framework/definitions/define/diagnosis.ts';
-import { largestGroups } from '../../../../framework/common/group-by.ts';
+import { largestGroups } from '../../../../framework/common/largest-groups.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
 import { findStatement, resultsOf } from './find-step.ts';
 import { raftRequest } from './raft-requests.ts';

@@ -4,7 +4,6 @@
  * is one. Both runs have the same virtual times, so an event is found by its node, kind and time.
  */
 import { isEvent, type Trace, type TraceRecord } from '../../../../sim/index.ts';
-import { groupBy } from '../../../../framework/common/group-by.ts';
 import type {
   RecordedEvent,
   SendingStep,
@@ -22,7 +21,7 @@ export class SavedEvents {
   constructor(saved: Trace) {
     this.trace = saved;
     this.all = saved.records.filter(isEvent);
-    this.ahead = groupBy(this.all.toReversed(), ({ node }) => node);
+    this.ahead = Map.groupBy(this.all.toReversed(), ({ node }) => node);
   }
 
   /** Notes that a new event has a record at some time, at which a saved event may have started. */

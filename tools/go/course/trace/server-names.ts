@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../framework/common/group-by.ts';
 import { nodeName, type RawRecord } from './raw-trace.ts';
 
 /**
@@ -12,7 +11,7 @@ export function withGroupNames(records: readonly RawRecord[]): readonly RawRecor
   const peers = records.filter((record) => record.kind === 'peer');
   const names = new Map<string | number, string>();
   let groups = 0;
-  for (const own of groupBy(peers, ({ owner }) => owner).values()) {
+  for (const own of Map.groupBy(peers, ({ owner }) => owner).values()) {
     const servers = own.flatMap(({ end }) => targets.get(end) ?? []);
     if (servers.every((one) => names.has(one) || nodeName(one) !== one)) continue;
     const prefix = /^[a-z]+(?=-)/.exec(servers[0]!)?.[0] ?? 'group';

@@ -1,7 +1,7 @@
 /** Describes a test that ran out of time although the calls of its clerks kept returning. */
 import type { TraceRecord } from '../../../../sim/index.ts';
 import type { Start } from '../../../../framework/definitions/recording/recording.ts';
-import { largestGroups } from '../../../../framework/common/group-by.ts';
+import { largestGroups } from '../../../../framework/common/largest-groups.ts';
 import type { ClerkCall } from './clerk-calls.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
 import { sleepBefore } from './preceding-sleep.ts';

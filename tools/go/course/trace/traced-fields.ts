@@ -3,7 +3,7 @@
  * unfinished to pass a trial run. A field is accepted if its name is plausible, and its values
  * agree with the RPCs that the server has sent.
  */
-import { largestGroups } from '../../../../framework/common/group-by.ts';
+import { largestGroups } from '../../../../framework/common/largest-groups.ts';
 import { hasPlausibleName } from '../../wasm/raft-fields/field-matching.ts';
 import type { IndexField, RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
 import type { RoleField, SnapshotFields } from '../../wasm/raft-fields/raft-fields.ts';

@@ -1,7 +1,6 @@
 /** The bar with the labs and their progress, and the actions on the whole project. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { groupBy } from '../../../../framework/common/group-by.ts';
 import { useStore } from '../../../viewer/app/hooks.ts';
 import type { Unit } from '../../page-data.ts';
 import type { Ide } from './ide.ts';
@@ -52,7 +51,7 @@ export function Header({
         aria-label="Labs"
         onKeyDown={(event) => moveInGroup(event, '.chip')}
       >
-        {[...groupBy(ide.data.units, ({ title }) => title)].map(([title, units]) => (
+        {[...Map.groupBy(ide.data.units, ({ title }) => title)].map(([title, units]) => (
           <LabLinks key={title} ide={ide} units={units} />
         ))}
       </nav>

@@ -1,5 +1,4 @@
 /** Assigns the vertices of graphs and trees to columns and rows. */
-import { groupBy } from '../../../../framework/common/group-by.ts';
 import type { Graph, GraphEdge, GraphVertex, Tree } from '../../../../framework/pack/panels.ts';
 
 export interface PlacedVertex extends GraphVertex {
@@ -17,7 +16,7 @@ export interface PlacedGraph {
 export function placeGraph({ vertices, edges }: Graph): PlacedGraph {
   const byId = new Map(vertices.map((vertex) => [vertex.id, vertex]));
   const known = edges.filter(({ from, to }) => byId.has(from) && byId.has(to));
-  const incoming = groupBy(known, ({ to }) => to);
+  const incoming = Map.groupBy(known, ({ to }) => to);
   const columns = new Map<string, number>();
   const columnOf = (id: string): number => {
     if (!columns.has(id)) {
@@ -28,7 +27,7 @@ export function placeGraph({ vertices, edges }: Graph): PlacedGraph {
     }
     return columns.get(id)!;
   };
-  const byColumn = [...groupBy(vertices, ({ id }) => columnOf(id))];
+  const byColumn = [...Map.groupBy(vertices, ({ id }) => columnOf(id))];
   const rows = Math.max(...byColumn.map(([, members]) => members.length));
   const placed = byColumn.flatMap(([column, members]) =>
     members.map((vertex, i) => ({ ...vertex, column, row: i + (rows - members.length) / 2 })),
@@ -52,7 +51,7 @@ export function placeTree(
   );
   const { vertices: all, edges: known } = placeGraph({ vertices: items, edges: links });
   const byId = new Map(all.map((one) => [one.id, one]));
-  const children = groupBy(known, ({ from }) => from);
+  const children = Map.groupBy(known, ({ from }) => from);
   const levels = chooseLevels(all, children, marked).slice(0, maxColumns);
   levels.sort((a, b) => a - b);
   const vertices: PlacedVertex[] = [];
