@@ -9,6 +9,7 @@ import {
   hasGo,
   tracedModule,
   withFiles,
+  withNewLanguage,
 } from '../../tools/go/testing/node-solutions.ts';
 import { run } from '../testing/built-command.ts';
 import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
@@ -39,6 +40,18 @@ describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests"
   test('a loop that waits without blocking lets time pass', async () => {
     const [outcome] = await runsOf(courseTests, '--run', 'BusyWait');
     expect(outcome).toMatchObject({ status: 'passed' });
+  });
+
+  test('code in Go 1.27 runs as under go test, and testing/synctest is refused by name', async () => {
+    const source = `package raft
+      import ("testing"; "testing/synctest")
+      func TestLanguage3A(t *testing.T) { checkLanguage() }
+      func TestBubble3A(t *testing.T) { synctest.Test(t, func(*testing.T) {}) }`;
+    const module = withFiles(withNewLanguage(tracedModule()), { 'raft1/new_test.go': source });
+    expect(await runsOf(module, '--run', 'Language')).toMatchObject([{ status: 'passed' }]);
+    expect(await runsOf(module, '--run', 'Bubble')).toMatchObject([
+      { status: 'inconclusive', reason: expect.stringContaining('testing/synctest') },
+    ]);
   });
 
   test('code finds its files in the ways that work under go test', async () => {

@@ -6,8 +6,8 @@ export interface Loop {
   readonly start: number;
   /** The offset after the brace that opens the body. */
   readonly bodyStart: number;
-  /** `counting` is a loop such as `for i := 0; i < n; i++`. An `open` loop may never end. */
-  readonly kind: 'range' | 'counting' | 'open';
+  /** A `counting` loop has a range, or a bound such as `i < n`. An `open` loop may never end. */
+  readonly kind: 'counting' | 'open';
 }
 
 /** Text to insert into source code, and the offset at which to insert it. */

@@ -1,21 +1,15 @@
 /** Selects and interprets the checks of `go vet` that `go test` runs before any test. */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Toolchain } from '../build/node-toolchain.ts';
 import { isTesterFile } from '../build/course-packages.ts';
 
-/** The checks that `go test` runs in every supported release of Go. */
-const COMMON_FLAGS = ['atomic', 'bool', 'buildtags', 'errorsas', 'nilfunc', 'printf'].map(
-  (name) => `-${name}`,
-);
-
 /** Returns the flags with which `go test` calls `go vet`. They are read from Go's own source. */
 export function vetFlags({ root }: Toolchain): string[] {
   const file = path.join(root, 'src/cmd/go/internal/test/test.go');
-  const source = existsSync(file) ? readFileSync(file, 'utf8') : '';
+  const source = readFileSync(file, 'utf8');
   const list = /^var defaultVetFlags = [^]*?^\}/m.exec(source)?.[0] ?? '';
-  const flags = [...list.matchAll(/^\s*"(-\w+)",/gm)].map(([, flag]) => flag!);
-  return flags.length > 0 ? flags : COMMON_FLAGS;
+  return [...list.matchAll(/^\s*"(-\w+)",/gm)].map(([, flag]) => flag!);
 }
 
 /**

@@ -338,6 +338,10 @@ function stoppedRun(output: string, context: OutputContext): Failure | undefined
       const reason = `stopped after 5 minutes in a system call${where}, or on a busy machine`;
       return { status: 'inconclusive', reason, stack: running, blocked: [] };
     }
+    case 'synctest': {
+      const reason = 'Faultlab does not simulate testing/synctest, so run this test with "go test"';
+      return { status: 'inconclusive', reason, stack: [], blocked: [] };
+    }
     case 'memory':
     case 'output': {
       const excess =

@@ -53,6 +53,15 @@ export function withFiles(module: string, files: Readonly<Record<string, string>
   return copy;
 }
 
+/** Returns a copy of a module in Go 1.27, with a function `checkLanguage` in its package raft1. */
+export function withNewLanguage(module: string): string {
+  const read = (file: string): [string, string] => [
+    file,
+    readFileSync(path.join(import.meta.dirname, 'language', file), 'utf8'),
+  ];
+  return withFiles(module, Object.fromEntries(['go.mod', 'raft1/language.go'].map(read)));
+}
+
 /** Opens a scenario with a Go module as the code under test. */
 export function open(
   impl: string,

@@ -2,19 +2,22 @@ import { declaredNames, extractDeclarations, packageOf } from '../build/declarat
 import { functionsIn, maskCommentsAndLiterals } from '../build/source-text.ts';
 import { dirname } from './posix-path.ts';
 
-/** Matches the compiler's error for an undefined name: the file, the package and the name. */
-const UNDEFINED_NAME = /^(.+\.go):\d+:\d+: undefined: (?:(\w+)\.)?(\w+)/gm;
+/**
+ * Matches the compiler's error for an undefined name: the file, the package and the name. An error
+ * in recorded code has no column.
+ */
+const UNDEFINED_NAME = /^(.+\.go):[\d:]+ undefined: (?:(\w+)\.)?(\w+)/gm;
 
 /** Matches the error for an undefined member: the file, the package, the type and the member. */
 const UNDEFINED_MEMBER =
-  /^(.+\.go):\d+:\d+: .*\(type \*?(?:(\w+|"[^"]*")\.)?(\w+) has no field or method (\w+)/gm;
+  /^(.+\.go):[\d:]+ .*\(type \*?(?:(\w+|"[^"]*")\.)?(\w+) has no field or method (\w+)/gm;
 
 /**
  * Matches the error for a type that lacks a method of an interface. Captures the file, the package,
  * the type and the method.
  */
 const MISSING_METHOD =
-  /^(.+\.go):\d+:\d+: .* \*?(?:(\w+|"[^"]*")\.)?(\w+) does not implement .*missing method (\w+)/gm;
+  /^(.+\.go):[\d:]+ .* \*?(?:(\w+|"[^"]*")\.)?(\w+) does not implement .*missing method (\w+)/gm;
 
 /** Matches the header of a method of Persister, up to its body, and captures the receiver. */
 const PERSISTER_METHOD = /^func\s*\(\s*(\w+)\s+\*Persister\s*\)(?:[^{]|\{\s*\}(?=[^\n]*\{))*\{/gm;

@@ -48,16 +48,18 @@ test
   expect(marked.slice(marked.indexOf('\n') + 1)).toBe(expected);
 });
 
-test('generic functions and the methods of generic types are listed', () => {
+test('generic functions, generic methods and the methods of generic types are listed', () => {
   const source = `package a
 func Max[T interface{ ~int | ~[]byte }](a, b T) T { return a }
 func (s *Set[T]) Add(v T) {
 	func(k T) map[T]int { return nil }(v)
-}`;
+}
+func (s *Set[T]) Map[U interface{ ~int }](f func(T) U) []U { return nil }`;
 
   expect(functionsIn(source)).toMatchObject([
     { name: 'Max', parameters: 'a, b T', body: 'returna' },
     { name: 'Add', receiver: 'Set' },
+    { name: 'Map', receiver: 'Set', parameters: 'f func(T) U', body: 'returnnil' },
   ]);
 });
 

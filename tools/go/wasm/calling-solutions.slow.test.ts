@@ -14,6 +14,7 @@ import {
   open,
   run,
   withFiles,
+  withNewLanguage,
 } from '../testing/node-solutions.ts';
 import type { ShardConfig } from '../../../shardkv/index.ts';
 import type { Peer } from '../../../sim/index.ts';
@@ -31,6 +32,29 @@ describe.skipIf(!hasGo)('calling a Go solution', { timeout: 300_000 }, () => {
       `type Any interface{}\n${start}Any`,
     );
     expect(await run(named, 'raft/basic-agree')).toMatchObject({ verdict: 'pass' });
+  });
+
+  test.each([
+    [
+      'links []interface{ Call(string, any, any) bool }',
+      /raft1.Make: parameter 5 has the type \[]in/,
+    ],
+    ['disk interface{ Save() }', /raft1.Make: parameter 5 has the type interface/],
+  ])('names a constructor with the parameter %s', async (parameter, message) => {
+    const module = edited(fixedLeader, RAFT, ') raftapi.Raft {', `, ${parameter}) raftapi.Raft {`);
+    await expect(run(module, 'raft/basic-agree')).rejects.toThrow(message);
+  });
+
+  test("runs and records Go 1.27, with names from the course's test files", async () => {
+    const last = 's.last++';
+    const skipping = edited(fixedLeader, RAFT, last, 'checkOnce(); s.last += step');
+    const module = withFiles(withNewLanguage(skipping), {
+      'raft1/test.go': 'package raft\nconst step = 2\n',
+      'raft1/once.go':
+        'package raft\nimport "sync"\nvar checkOnce = sync.OnceFunc(checkLanguage)\n',
+    });
+    const text = await explained(await open(module, 'raft/basic-agree'));
+    expect(text).toContain('s.last: 0 -> 2');
   });
 
   test("gives no verdict if Faultlab's own Go code panics", async () => {

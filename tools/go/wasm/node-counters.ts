@@ -61,9 +61,11 @@ export function idCountersIn(source: string, edition: number): Pick<IdCounter, '
 
 /** Returns the source of the named functions or methods, and of those that they call directly. */
 function withCallees(source: string, names: readonly string[]): string {
-  const functions = [...source.matchAll(/^func (?:\([^)]*\) )?(\w+)\((?:.*\}\r?$|[^]*?^\})/gm)];
+  const functions = [...source.matchAll(/^func (?:\([^)]*\) )?(\w+)[([](?:.*\}\r?$|[^]*?^\})/gm)];
   const callers = functions.filter(([, name]) => names.includes(name!)).map(([text]) => text);
-  const callees = functions.filter(([, name]) => callers.some((text) => text.includes(`${name}(`)));
+  const callees = functions.filter(([, name]) =>
+    callers.some((text) => text.includes(`${name}(`) || text.includes(`${name}[`)),
+  );
   return callees.map(([text]) => text).join('\n');
 }
 

@@ -290,9 +290,16 @@ function rejectUnsupported(path: string, { verdict, reason = '' }: RunResult): v
     );
   }
   if (verdict !== 'crash' || !reason.startsWith(INTERNAL_PANIC)) return;
+  const cause = reason.slice(INTERNAL_PANIC.length);
+  if (cause.startsWith('cannot call ')) {
+    throw new UserCodeError(
+      `${path}: there is no verdict, because Faultlab ${cause}. A scenario calls that function ` +
+        "itself, so give it the parameters that it has in the course's skeleton.",
+    );
+  }
   throw new UserCodeError(
     `${path}: Faultlab's own Go code failed while calling this solution, so there is no verdict: ` +
-      `${reason.slice(INTERNAL_PANIC.length)}. If the course's tests compile with this solution, ` +
+      `${cause}. If the course's tests compile with this solution, ` +
       'please report this as a bug in Faultlab.',
   );
 }

@@ -38,7 +38,7 @@ func loopsIn(source string) (loops []string) {
 	ast.Inspect(tree, func(node ast.Node) bool {
 		switch loop := node.(type) {
 		case *ast.RangeStmt:
-			add(loop, loop.Body, "range")
+			add(loop, loop.Body, "counting")
 		case *ast.ForStmt:
 			if hasBound(loop.Cond) && isStep(loop.Post) {
 				add(loop, loop.Body, "counting")

@@ -22,6 +22,9 @@ func makeRaft(f host.Frame) {
 			s.applyCh = reflect.MakeChan(reflect.ChanOf(reflect.BothDir, t.Elem()), 0)
 		}
 	}
+	if !s.applyCh.IsValid() {
+		program.RejectConstructor(raft.Make, "it takes no channel")
+	}
 	s.raft = program.Fill(raft.Make, f, s.applyCh.Interface())[0]
 	s.isConditional = isConditional(s.raft)
 	program.Questions["start"] = func(f host.Frame) {

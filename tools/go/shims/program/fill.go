@@ -1,7 +1,10 @@
 package program
 
 import (
+	"fmt"
+	"path"
 	"reflect"
+	"runtime"
 	"strconv"
 	"strings"
 
@@ -48,6 +51,9 @@ func Fill(function interface{}, f host.Frame, given ...interface{}) []interface{
 	params := make([]reflect.Value, count)
 	for i := range params {
 		params[i] = param(t.In(i), f, given, settings.GroupId, &numbers, &lists)
+		if !params[i].IsValid() {
+			RejectConstructor(function, fmt.Sprintf("parameter %d has the type %s", i+1, t.In(i)))
+		}
 	}
 	var results []interface{}
 	for _, result := range call.Call(params) {
@@ -56,9 +62,16 @@ func Fill(function interface{}, f host.Frame, given ...interface{}) []interface{
 	return results
 }
 
+// RejectConstructor ends the run without a verdict, because a constructor's parameters are not
+// those of any edition of the course. ../../wasm/node-load.ts recognizes the start of the message.
+func RejectConstructor(function interface{}, problem string) {
+	name := path.Base(runtime.FuncForPC(reflect.ValueOf(function).Pointer()).Name())
+	panic(fmt.Sprintf("cannot call %s: %s", name, problem))
+}
+
 // param returns the argument for a constructor's parameter of type t. numbers and lists are queues
 // of the values for integer and slice parameters, in the order in which the course's constructors
-// take them.
+// take them. The result is invalid if the course passes no value of that type.
 func param(t reflect.Type, f host.Frame, given []interface{}, gid int, numbers, lists *[]int) reflect.Value {
 	for _, value := range given {
 		if v := reflect.ValueOf(value); v.Type().ConvertibleTo(t) && t.Kind() != reflect.Int {
@@ -68,7 +81,7 @@ func param(t reflect.Type, f host.Frame, given []interface{}, gid int, numbers, 
 	switch {
 	case t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.String:
 		return reflect.ValueOf(strings.Fields(f.Text(Servers)))
-	case t.Kind() == reflect.Slice:
+	case t.Kind() == reflect.Slice && len(*lists) > 0 && isEnd(t.Elem()):
 		next := (*lists)[0]
 		*lists = (*lists)[1:]
 		return ends(t, strings.Fields(f.Text(next)))
@@ -81,7 +94,7 @@ func param(t reflect.Type, f host.Frame, given []interface{}, gid int, numbers, 
 		*numbers = append((*numbers)[1:], 0)
 		return reflect.ValueOf(next).Convert(t)
 	case t.Kind() != reflect.Ptr:
-		return reflect.Zero(t)
+		return reflect.Value{}
 	}
 	made := reflect.New(t.Elem())
 	if p, ok := made.Interface().(interface{ Restore(state, snapshot []byte) }); ok {
@@ -94,6 +107,11 @@ func param(t reflect.Type, f host.Frame, given []interface{}, gid int, numbers, 
 }
 
 type connector interface{ Connect(name string) }
+
+func isEnd(t reflect.Type) bool {
+	_, ok := reflect.Zero(t).Interface().(connector)
+	return ok && t.Kind() == reflect.Ptr
+}
 
 // ends returns a slice of client ends of type t that are connected to the named servers.
 func ends(t reflect.Type, names []string) reflect.Value {
