@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Trace } from '../../sim/index.ts';
-import { pairUnambiguousReplies } from '../../framework/explain/trace/earlier-replies.ts';
+import { upgradedTrace } from '../../framework/explain/trace/stored-trace.ts';
 import { FileError } from '../../framework/common/file-error.ts';
 import type { HistoryLine } from '../../framework/definitions/define/history.ts';
 import { parseJson } from '../../framework/definitions/files/json-file.ts';
@@ -35,7 +35,7 @@ export function recordedRun(folder: string): ComparedRun {
     );
   }
   const trace = new Trace(header.level);
-  for (const record of pairUnambiguousReplies(records)) trace.record(record);
+  for (const record of upgradedTrace(records, 'simulator')) trace.record(record);
   return { name: 'saved run', plan, result, trace, history: historyOf(folder) };
 }
 

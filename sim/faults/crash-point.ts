@@ -95,7 +95,7 @@ export const crashPoint: FaultKind<CrashPoint> = {
 };
 
 /** Formats a positive integer as in `1st`, `12th` or `23rd`. */
-function ordinal(n: number): string {
+export function ordinal(n: number): string {
   const isTeen = Math.floor(n / 10) % 10 === 1;
   return `${n}${(isTeen ? undefined : ['st', 'nd', 'rd'][(n % 10) - 1]) ?? 'th'}`;
 }

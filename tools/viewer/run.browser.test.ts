@@ -176,7 +176,7 @@ describePages('the timeline', (pages) => {
       [
         { kind: 'invocation', node: evil, payload: { key: evil } },
         { kind: 'message', node: evil, label: evil, from: 'a', to: evil, n: 0, payload: evil },
-        { kind: 'fault', label: evil, text: evil },
+        { kind: 'fault', label: evil, text: evil, payload: { kind: evil } },
         { kind: 'state', node: evil, payload: { [evil]: evil } },
         { kind: 'log', node: evil, text: evil },
       ],

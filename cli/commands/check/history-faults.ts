@@ -6,6 +6,7 @@ import { FileError } from '../../../framework/common/file-error.ts';
 import { readText } from '../../../framework/common/node-read-text.ts';
 import { parseTrace } from '../../../framework/definitions/files/trace-file.ts';
 import { faultSpans } from '../../../framework/explain/trace/fault-spans.ts';
+import { upgradedTrace } from '../../../framework/explain/trace/stored-trace.ts';
 
 /** The name of the row in which the page shows faults. */
 const TAG = 'faults';
@@ -27,7 +28,7 @@ export function faultsBeside(
   }
   const stampAt = clockOf(history);
   if (stampAt === undefined) return [];
-  return faultSpans(records).map(({ id, text, fromUs, untilUs }) => ({
+  return faultSpans(upgradedTrace(records, 'simulator')).map(({ id, text, fromUs, untilUs }) => ({
     tag: TAG,
     start: stampAt(fromUs),
     end: stampAt(untilUs),

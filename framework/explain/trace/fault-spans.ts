@@ -1,7 +1,6 @@
 import { hasTrait } from '../../../sim/faults/facts.ts';
-import { isConcrete, nodesOf, targetsOf } from '../../../sim/faults/target.ts';
+import { nodesOf, targetsOf } from '../../../sim/faults/target.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
-import { actionOfText } from './fault-of-text.ts';
 import type { StartedAction } from './started-action.ts';
 
 /** The interval during which a fault was active. */
@@ -24,7 +23,7 @@ export function faultSpans(trace: Iterable<TraceRecord>): FaultSpan[] {
   for (const { kind, label: id, text = '', payload, timeUs: fromUs } of trace) {
     // A change of network profile is also a `fault` record. It has no text and is skipped.
     if (kind === 'fault' && text !== '') {
-      const action = isStartedAction(payload) ? payload : actionOfText(text, all);
+      const action = payload as StartedAction;
       const targets = targetsOf(action).map(({ target }) => nodesOf(target));
       // One side of a partition may be empty.
       if (action.groups === undefined && targets.some(({ length }) => length === 0)) continue;
@@ -36,12 +35,6 @@ export function faultSpans(trace: Iterable<TraceRecord>): FaultSpan[] {
     }
   }
   return spans;
-}
-
-function isStartedAction(payload: unknown): payload is StartedAction {
-  const { kind } = (payload ?? {}) as { kind?: unknown };
-  if (typeof kind !== 'string') return false;
-  return targetsOf(payload as object).every(({ target }) => isConcrete(target));
 }
 
 /** Returns true if an action affects messages from or to any node. */

@@ -2,7 +2,7 @@ import type { NodeTarget } from '../../../sim/faults/target.ts';
 
 /** The fields of a fault's action that reports use. All targets are resolved to node names. */
 export interface StartedAction {
-  /** The kind of the action, as plans name it, or `''` if an old trace does not say. */
+  /** The kind of the action, as plans name it, or `''` if it is unknown. */
   readonly kind: string;
   readonly node?: NodeTarget | undefined;
   readonly from?: NodeTarget | undefined;

@@ -7,7 +7,7 @@ import type { View } from '../../pack/view.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 import { byName } from '../../common/lists.ts';
 import { clusterViewOf, withoutOperations, withoutState } from './default-view.ts';
-import { ReplayedState, type ReplayedNode } from './replayed-state.ts';
+import { ReplayedState, type ViewedNode } from './replayed-state.ts';
 
 /** A value that changes during a run. It becomes the JSON `values[i]` at event `events[i]`. */
 export interface Track {
@@ -171,7 +171,7 @@ function sampler(length: number): (records: number) => boolean {
 
 /** Calls the functions of a view, and keeps their results and errors. */
 class Recorder {
-  readonly looks: ReadonlyMap<ReplayedNode, Track>;
+  readonly looks: ReadonlyMap<ViewedNode, Track>;
   readonly contents: ReadonlyMap<Panel, Track>;
   readonly atFailure = new Map<Panel, string | undefined>();
   readonly sentences: [number, string][] = [];
@@ -189,7 +189,7 @@ class Recorder {
   }
 
   /** Records the appearance and the narration of each node that an event changed. */
-  recordChanges(event: number, changed: ReadonlyMap<ReplayedNode, ReplayedNode['fields']>): void {
+  recordChanges(event: number, changed: ReadonlyMap<ViewedNode, ViewedNode['fields']>): void {
     for (const [node, before] of changed) {
       if (!this.looks.has(node)) continue;
       this.recordLook(event, node);
@@ -223,7 +223,7 @@ class Recorder {
     }
   }
 
-  private recordLook(event: number, node: ReplayedNode): void {
+  private recordLook(event: number, node: ViewedNode): void {
     const look = (): NodeLook => this.view.node?.(node, this.state) ?? {};
     append(this.looks.get(node)!, event, this.attempt('node()', look));
   }

@@ -11,8 +11,8 @@ import type {
 import type { HistoryLine } from '../../definitions/define/history.ts';
 import type { LogChange, RowChange } from '../../pack/view.ts';
 import type { Revealed } from '../../definitions/define/revealed.ts';
-import { isArrival, messageOf, requestOf } from '../../explain/trace/messages.ts';
-import { NodeStatuses } from '../trace/statuses.ts';
+import { isArrival } from '../../explain/trace/messages.ts';
+import { TraceReplay } from '../trace/trace-replay.ts';
 
 type Rows = Map<string, NonNullable<RowChange['cells']>>;
 
@@ -23,7 +23,7 @@ interface Folded<T> {
 }
 
 /** The visible state of one node while a trace is replayed. */
-export class ReplayedNode implements NodeState {
+export class ViewedNode implements NodeState {
   readonly id: string;
   readonly isClient: boolean;
   status: NodeState['status'] = 'up';
@@ -38,15 +38,9 @@ export class ReplayedNode implements NodeState {
     this.isClient = isClient;
   }
 
-  show(atMs: number, changed: Fields): void {
-    this.fields = { ...this.fields, ...changed };
-    this.updates.push({ atMs, changed, fields: this.fields });
-  }
-
   reveal(name: string, change: unknown): void {
-    const earlier = this.changes.get(name);
-    if (earlier === undefined) this.changes.set(name, [change]);
-    else earlier.push(change);
+    if (!this.changes.has(name)) this.changes.set(name, []);
+    this.changes.get(name)!.push(change);
   }
 
   revealed<T>(name: string): readonly T[] {
@@ -101,13 +95,13 @@ export interface Recording {
 export class ReplayedState implements ClusterState {
   nowMs = 0;
   readonly params: Recording['params'];
-  readonly servers: readonly ReplayedNode[];
-  readonly clients: readonly ReplayedNode[];
+  readonly servers: readonly ViewedNode[];
+  readonly clients: readonly ViewedNode[];
   /** True once a view has read {@link messages}. From then on, each delivery counts as a change. */
   readsMessages = false;
   private readonly recording: Recording;
-  private readonly nodes = new Map<string, ReplayedNode>();
-  private readonly delivered: DeliveredMessage[] = [];
+  private readonly nodes = new Map<string, ViewedNode>();
+  private readonly replay = new TraceReplay();
   private readonly started: ClientOperation[] = [];
   /** The indexes in the history of the operations that return in each event. */
   private readonly returns = new Map<number, number[]>();
@@ -115,24 +109,22 @@ export class ReplayedState implements ClusterState {
   private length = 0;
   /** The number of records that {@link messages} has searched for deliveries. */
   private searched = 0;
-  private readonly inFlight = new Map<string, TraceRecord>();
-  private readonly statuses = new NodeStatuses();
   private nextRevealed = 0;
 
   constructor(recording: Recording, servers: readonly string[], clients: readonly string[]) {
     this.recording = recording;
     this.params = recording.params;
-    this.servers = servers.map((id) => new ReplayedNode(id, false));
-    this.clients = clients.map((id) => new ReplayedNode(id, true));
+    this.servers = servers.map((id) => new ViewedNode(id, false));
+    this.clients = clients.map((id) => new ViewedNode(id, true));
     for (const node of [...this.servers, ...this.clients]) this.nodes.set(node.id, node);
     for (const [i, { event }] of recording.history.entries()) {
       if (event !== undefined) this.returns.set(event, [...(this.returns.get(event) ?? []), i]);
     }
   }
 
-  node(id: string): ReplayedNode {
+  node(id: string): ViewedNode {
     let node = this.nodes.get(id);
-    if (node === undefined) this.nodes.set(id, (node = new ReplayedNode(id, false)));
+    if (node === undefined) this.nodes.set(id, (node = new ViewedNode(id, false)));
     return node;
   }
 
@@ -147,28 +139,22 @@ export class ReplayedState implements ClusterState {
   get messages(): readonly DeliveredMessage[] {
     this.readsMessages = true;
     const { trace } = this.recording;
-    while (this.searched < this.length) {
-      const record = trace.at(this.searched++);
-      if (record.kind === 'send') this.inFlight.set(messageOf(record) ?? '', record);
-      if (!isArrival(record)) continue;
-      const { from = '', to = '', label: type, payload: content } = record;
-      const sent = this.inFlight.get(messageOf(record) ?? '');
-      const request = sent && requestOf(sent, trace)?.payload;
-      this.delivered.push({ atMs: record.timeUs / 1000, from, to, type, content, request });
-    }
-    return this.delivered;
+    const records: TraceRecord[] = [];
+    while (this.searched < this.length) records.push(trace.at(this.searched++));
+    this.replay.apply(records.filter(({ to }) => to !== undefined));
+    return this.replay.delivered;
   }
 
   /**
    * Applies the records of the next event.
    * @returns the earlier fields of each node that changed, or undefined if no state changed
    */
-  advance(records: readonly TraceRecord[]): Map<ReplayedNode, Fields> | undefined {
+  advance(records: readonly TraceRecord[]): Map<ViewedNode, Fields> | undefined {
     const { event, timeUs } = records[0]!;
     this.nowMs = timeUs / 1000;
     this.length += records.length;
-    const before = new Map<ReplayedNode, Fields>();
-    const touch = (id: string = ''): ReplayedNode => {
+    const before = new Map<ViewedNode, Fields>();
+    const touch = (id: string = ''): ViewedNode => {
       const node = this.node(id);
       if (!before.has(node)) before.set(node, node.fields);
       return node;
@@ -184,21 +170,30 @@ export class ReplayedState implements ClusterState {
     const { revealed } = this.recording;
     while ((revealed[this.nextRevealed]?.event ?? Infinity) <= event) {
       const { node, view, change } = revealed[this.nextRevealed++]!;
-      if (view === 'fields') touch(node).show(this.nowMs, change as Fields);
-      else touch(node).reveal(view, change);
+      if (view === 'fields') {
+        this.replay.show(node, change as Fields);
+        this.noteUpdate(touch(node), change as Fields);
+      } else touch(node).reveal(view, change);
     }
     const hasChanged = before.size > 0 || (this.readsMessages && records.some(isArrival));
     return hasChanged ? before : undefined;
   }
 
-  private apply(record: TraceRecord, touch: (id?: string) => ReplayedNode): void {
-    const { kind, node = '', payload } = record;
-    // A restart clears the node's fields. Clear them before the event's changes are tracked, so
-    // that the narration does not report the lost values as changes.
-    if (kind === 'restart') this.node(node).fields = {};
-    const status = this.statuses.apply(node, kind);
-    if (status !== undefined) touch(node).status = status;
-    if (kind === 'state') touch(node).show(this.nowMs, payload as Fields);
+  private noteUpdate(node: ViewedNode, changed: Fields): void {
+    node.fields = this.replay.node(node.id).fields;
+    node.updates.push({ atMs: this.nowMs, changed, fields: node.fields });
+  }
+
+  private apply(record: TraceRecord, touch: (id?: string) => ViewedNode): void {
+    const { kind, node, payload, to } = record;
+    if (node === undefined || to !== undefined) return;
+    this.replay.apply([record]);
+    const { status, fields } = this.replay.node(node);
+    // Take a restart's fields before the event's changes are tracked, so that the narration does
+    // not report the lost values as changes.
+    if (kind === 'restart') this.node(node).fields = fields;
+    if (status !== this.node(node).status) touch(node).status = status;
+    if (kind === 'state') this.noteUpdate(touch(node), payload as Fields);
     if (kind === 'invocation') {
       this.started.push({ client: touch(node).id, input: payload, fromMs: this.nowMs });
     }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { describeFault, Trace, type TraceRecord } from '../../../sim/index.ts';
+import { Trace, type TraceRecord } from '../../../sim/index.ts';
 import { Alignment } from './alignment.ts';
 import { differenceWords } from './difference-words.ts';
 
@@ -130,37 +130,6 @@ describe('two runs aligned by cause', () => {
     const b = traceOf([1, 0, 0, start], [2, 1, 5, message(0, 'x')], [3, 1, 6, message(1, 'z')]);
     expect(words(a, b)[0]).toBe('n <- m put #1, at 6.000 ms: y in A, z in B');
     expect(new Alignment(a, b).count()).toMatchObject({ same: 2, changed: 1 });
-  });
-
-  test.each(['1st', '2nd', '4th', '10th', '12th', '23rd', '111th'])(
-    'a crash at the %s call matches its wording in an older trace',
-    (ordinal) => {
-      const call = Number.parseInt(ordinal, 10);
-      const now = describeFault({
-        id: 'f0',
-        kind: 'crash-point',
-        atMs: 0,
-        node: 'n',
-        call,
-        downMs: 1,
-      });
-      const traceWith = (text: string): Trace => traceOf({ kind: 'fault', text }, [1, 0, 0, start]);
-      const changes = (n: number): number =>
-        new Alignment(traceWith(`crash n before its env call ${n}`), traceWith(now)).count()
-          .changed;
-
-      expect(now).toBe(`crash n before its ${ordinal} call to env`);
-      expect([changes(call), changes(call + 1)]).toEqual([0, 1]);
-    },
-  );
-
-  test('a fault that flaps matches its wording in an older trace', () => {
-    const now = describeFault({ id: 'f0', kind: 'cut', atMs: 0, to: 'n', flapMs: [5, 10] });
-    const traceWith = (text: string): Trace => traceOf({ kind: 'fault', text }, [1, 0, 0, start]);
-    const changes = (node: string): number =>
-      new Alignment(traceWith(`cut all messages to ${node}`), traceWith(now)).count().changed;
-
-    expect([changes('n'), changes('m')]).toEqual([0, 1]);
   });
 
   test('notes from the setup do not affect the matching', () => {

@@ -35,23 +35,12 @@ export function isSame(a: TraceRecord, b: TraceRecord): boolean {
     a.from === b.from &&
     a.to === b.to &&
     a.incarnation === b.incarnation &&
-    comparableText(a) === comparableText(b) &&
-    // A fault's text describes its payload, which traces before version 0.5.0 lack.
+    a.text === b.text &&
+    // A fault's text describes its payload.
     ((a.kind === 'fault' && a.text !== undefined) ||
       a.payload === b.payload ||
       toJson(a.payload) === toJson(b.payload))
   );
-}
-
-/**
- * Traces before version 0.11.0 have another wording for a crash point, and those before 0.20.0 do
- * not say that a fault flaps.
- */
-function comparableText({ kind, text }: TraceRecord): string | undefined {
-  if (kind !== 'fault') return text;
-  return text
-    ?.replace(/(\d+)[a-z]{2} call to env$/, 'env call $1')
-    .replace(/ \(repeatedly on .*\)$/, '');
 }
 
 /** The number of characters for a value that differs. */

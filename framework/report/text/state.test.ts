@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { Trace, World, type FaultAction, type TraceRecord } from '../../../sim/index.ts';
-import { statesAt, type NodeState } from '../trace/state-at.ts';
+import { statesAfter, type NodeState } from '../trace/state-at.ts';
 import { stateLines } from './state.ts';
 
 /** Builds a trace of node n, with one record per ms. */
@@ -14,6 +14,14 @@ function traceOf(...drafts: readonly (Partial<TraceRecord> & Pick<TraceRecord, '
   });
   return trace;
 }
+
+function statesAt(trace: Trace, us: number): NodeState[] {
+  const last = trace.records.findLast(({ timeUs }) => timeUs <= us);
+  return statesAfter(trace, [last?.event ?? -1])[0]!;
+}
+
+const linesAt = (trace: Trace, us: number): string[] =>
+  stateLines(trace, us, 80, () => [], statesAt(trace, us)).map(stripVTControlCharacters);
 
 function stateAt(trace: Trace, ms: number, node = 'n'): NodeState | undefined {
   return statesAt(trace, ms * 1000).find((state) => state.node === node);
@@ -120,17 +128,15 @@ test('lists every node by name, and the active faults', () => {
   const trace = traceOf(
     { kind: 'state', node: 'n10', label: 'state', payload: { role: 'leader' } },
     { kind: 'crash', node: 'n2', incarnation: 4 },
-    { kind: 'fault', node: undefined, label: 'f', text: 'crash n2' },
+    { kind: 'fault', node: undefined, label: 'f', text: 'crash n2', payload: { kind: 'crash' } },
     { kind: 'heal', node: undefined, label: 'f' },
   );
-  expect(stateLines(trace, 3000, 80).map(stripVTControlCharacters)).toEqual([
+  expect(linesAt(trace, 3000)).toEqual([
     'Node state at 3.000 ms',
     '  active fault: f: crash n2',
     '  n2   down, incarnation 4',
     '  n10  up',
     '       shows role=leader',
   ]);
-  expect(stateLines(trace, 4000, 80).map(stripVTControlCharacters).join()).not.toContain(
-    'in force',
-  );
+  expect(linesAt(trace, 4000).join()).not.toContain('active fault');
 });

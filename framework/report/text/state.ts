@@ -4,7 +4,7 @@ import { fieldsText } from '../../common/value-text.ts';
 import { faultSpans } from '../../explain/trace/fault-spans.ts';
 import { milliseconds } from './gutter.ts';
 import { heldFieldText, type HeldGroup } from '../trace/held-state.ts';
-import { statesAt, type NodeState } from '../trace/state-at.ts';
+import type { NodeState } from '../trace/state-at.ts';
 import { clean, fold, padded, widthOf } from '../fold.ts';
 
 const MAX_NAME = 16;
@@ -15,8 +15,8 @@ export function stateLines(
   trace: Trace,
   untilUs: number,
   width: number,
-  groupsOf: (node: string) => readonly HeldGroup[] = () => [],
-  states: readonly NodeState[] = statesAt(trace, untilUs),
+  groupsOf: (node: string) => readonly HeldGroup[],
+  states: readonly NodeState[],
 ): string[] {
   const lasting = faultSpans(trace).filter(
     (span) => span.fromUs <= untilUs && span.untilUs > untilUs,

@@ -4,6 +4,8 @@ import { expect, test } from 'vitest';
 import { recordKinds, Trace, type TraceRecord } from '../../../sim/index.ts';
 import { eventLines } from './event.ts';
 import { widthOf } from '../fold.ts';
+import { upgradedTrace } from '../../explain/trace/stored-trace.ts';
+import { statesAfter } from '../trace/state-at.ts';
 import { stateLines } from './state.ts';
 import { tracePage } from './trace.ts';
 import { whyLines } from './why.ts';
@@ -54,7 +56,7 @@ const width = fc.integer({ min: 60, max: 200 });
 
 function traceOf(all: readonly TraceRecord[]): Trace {
   const trace = new Trace();
-  for (const record of all) trace.record(record);
+  for (const record of upgradedTrace(all, 'simulator')) trace.record(record);
   return trace;
 }
 
@@ -92,7 +94,7 @@ test('no line of the other trace views is wider than the page', async () => {
       const lines = [
         ...whyLines(trace, event, { width: columns, isComplete }),
         ...eventLines(trace, 1, event, columns),
-        ...stateLines(trace, 2_000_000, columns),
+        ...stateLines(trace, 2_000_000, columns, () => [], statesAfter(trace, [Infinity])[0]!),
       ];
       for (const line of lines)
         expect(widthOf(stripVTControlCharacters(line))).toBeLessThanOrEqual(columns);

@@ -35,7 +35,12 @@ describe('a page that is wide enough', () => {
   });
 
   test('shows a fault as a rule across all columns', () => {
-    const fault = record(undefined, { kind: 'fault', label: 'f', text: 'crash a' });
+    const fault = record(undefined, {
+      kind: 'fault',
+      label: 'f',
+      text: 'crash a',
+      payload: { kind: 'crash', node: 'a' },
+    });
     const [, first = '', second = ''] = page([log('a', 'x'), fault, log('b', 'y')], 80);
     expect(second).toMatch(/^ +\d+ +\d+\.000 {2}-- f: crash a -+$/);
     expect(second.length).toBeGreaterThanOrEqual(first.length);

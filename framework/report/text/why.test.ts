@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { Trace, type TraceRecord } from '../../../sim/index.ts';
 import { causesOf } from '../trace/event-groups.ts';
 import { faultSpans } from '../../explain/trace/fault-spans.ts';
+import { upgradedTrace } from '../../explain/trace/stored-trace.ts';
 import { eventLines } from './event.ts';
 import { whyLines } from './why.ts';
 
@@ -12,10 +13,12 @@ type Draft = Partial<TraceRecord> & Pick<TraceRecord, 'kind'>;
 function traceOf(...drafts: readonly Draft[]): Trace {
   const trace = new Trace();
   let event = 0;
-  for (const draft of drafts) {
+  const records = drafts.map((draft) => {
     event = draft.event ?? event;
-    trace.record({ event, cause: event, timeUs: event * 1000, label: '', ...draft });
-  }
+    return { event, cause: event, timeUs: event * 1000, label: '', ...draft };
+  });
+  // The migration derives the action of each fault from its text.
+  for (const record of upgradedTrace(records, 'simulator')) trace.record(record);
   return trace;
 }
 

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
-import { pairRepliesByNumber } from '../../../framework/explain/trace/earlier-replies.ts';
+import { upgradedTrace } from '../../../framework/explain/trace/stored-trace.ts';
 import type { SeedOutcome } from '../../go/course/node-test-runner.ts';
 import type { CourseTest } from '../../go/course/node-test-suite.ts';
 import type { TracedRun } from '../../go/course/trace/node-trace-run.ts';
@@ -177,7 +177,7 @@ export function readTrace(folder: string): SavedTestRun {
   const [saved, traceFile] = [readTestFile(folder), path.join(folder, 'trace.ndjson')];
   const trace = new Trace();
   const { records } = parseTrace(readText(traceFile), traceFile);
-  for (const record of pairRepliesByNumber(records)) trace.record(record);
+  for (const record of upgradedTrace(records, 'course')) trace.record(record);
   const report: JobReport = {
     plan: undefined,
     result: resultOf(saved, trace),

@@ -10,6 +10,7 @@ import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { clusterData } from '../../../framework/report/cluster/cluster-data.ts';
 import { PageFile } from '../../../framework/report/page/page-file.ts';
 import { faultSpans, type FaultSpan } from '../../../framework/explain/trace/fault-spans.ts';
+import { upgradedTrace } from '../../../framework/explain/trace/stored-trace.ts';
 import { runPage } from '../../../framework/report/page/run-page.ts';
 import { packs } from '../../../scenarios/catalogue.ts';
 import { cutsOf, sidesOf } from '../../../framework/report/trace/cuts.ts';
@@ -27,7 +28,16 @@ function spansOf(fields: object, oldText?: string): FaultSpan[] {
   const action = { id: 'f', atMs: 0, ...fields } as FaultAction;
   const text = oldText ?? describeFault(action);
   const payload = oldText === undefined ? action : undefined;
-  return faultSpans([{ event: 1, cause: 0, timeUs: 0, kind: 'fault', label: 'f', text, payload }]);
+  const fault = {
+    event: 1,
+    cause: 0,
+    timeUs: 0,
+    kind: 'fault',
+    label: 'f',
+    text,
+    payload,
+  } as const;
+  return faultSpans(upgradedTrace([fault], 'simulator'));
 }
 
 const registry = new Registry(packs);

@@ -328,7 +328,7 @@ test('the story has faults, roles and the first node to reach a number', () => {
   const model = runModel(
     dataOf(
       [
-        { kind: 'fault', label: 'f0', text: 'crash s1' },
+        { kind: 'fault', label: 'f0', text: 'crash s1', payload: { kind: 'crash', node: 's1' } },
         show('s0', { role: 'leader', term: 3, commit: 0 }),
         show('s0', { commit: 1 }),
         show('s1', { commit: 1 }),
@@ -348,11 +348,11 @@ test('the story has faults, roles and the first node to reach a number', () => {
 });
 
 test('the story omits a fault that matched no node', () => {
-  const fault = (event: number, kind: 'fault' | 'heal', text?: string): Given => {
-    return { event, kind, label: 'f0', text };
-  };
-  const vain = [fault(1, 'fault', 'crash nobody'), fault(2, 'heal')];
-  const real = [fault(3, 'fault', 'crash s0'), fault(4, 'heal')];
+  const crash = (event: number, text: string, node: string[]): Given[] => [
+    { event, kind: 'fault', label: 'f0', text, payload: { kind: 'crash', node } },
+    { event: event + 1, kind: 'heal', label: 'f0' },
+  ];
+  const [vain, real] = [crash(1, 'crash nobody', []), crash(3, 'crash s0', ['s0'])];
   const { story, faults } = runModel(dataOf([...vain, ...real, { node: 's0' }]));
   expect(story.map(({ text }) => text)).toEqual(['crash s0']);
   expect(faults.map(({ text }) => text)).toEqual(['crash s0']);

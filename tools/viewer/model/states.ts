@@ -1,6 +1,7 @@
 import { isEqual } from '../../../framework/explain/timeline/differences.ts';
 import { byName, lowerBound } from '../../../framework/common/lists.ts';
-import { NodeStatuses, type NodeStatus } from '../../../framework/report/trace/statuses.ts';
+import { STATUS_KINDS, type NodeStatus } from '../../../framework/report/trace/statuses.ts';
+import { TraceReplay, type ReplayedNode } from '../../../framework/report/trace/trace-replay.ts';
 import type { RunData } from './run-data.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -42,21 +43,19 @@ export class NodeHistory {
     this.id = id;
   }
 
-  show(record: number, fields: Fields): void {
-    const before = this.shown[this.shown.length - 1];
+  /** Notes the node's state after a record. A node that is down has lost its fields. */
+  note(record: number, { status, incarnation, fields }: ReplayedNode): void {
+    if (status !== (this.statuses.at(-1)?.status ?? 'up')) {
+      this.statuses.push({ record, status, incarnation });
+      if (status === 'down') this.shown.push({ record, fields: {}, changed: [] });
+    }
+    const before = this.shown.at(-1);
     const changed = Object.keys(fields).filter(
       (name) => !isEqual(before?.fields[name], fields[name]),
     );
-    if (changed.length === 0) return;
-    if (before?.record === record) this.shown.pop();
-    const all = before?.record === record ? [...before.changed, ...changed] : changed;
-    this.shown.push({ record, fields: { ...before?.fields, ...fields }, changed: all });
-  }
-
-  setStatus(record: number, status: Status, incarnation: number): void {
-    this.statuses.push({ record, status, incarnation });
-    // A crash discards the node's fields.
-    if (status === 'down') this.shown.push({ record, fields: {}, changed: [] });
+    if (status === 'down' || changed.length === 0) return;
+    if (before?.record === record) changed.unshift(...this.shown.pop()!.changed);
+    this.shown.push({ record, fields, changed });
   }
 
   /** True if the node published any state field for display during the run. */
@@ -116,32 +115,24 @@ export class NodeHistory {
  */
 export function nodeHistories(data: RunData): Map<string, NodeHistory> {
   const histories = new Map<string, NodeHistory>();
-  const of = (id: string): NodeHistory => {
-    let history = histories.get(id);
-    if (history === undefined) histories.set(id, (history = new NodeHistory(id)));
-    return history;
+  const replay = new TraceReplay();
+  const note = (id: string, record: number): void => {
+    if (!histories.has(id)) histories.set(id, new NodeHistory(id));
+    histories.get(id)!.note(Math.max(0, record), replay.node(id));
   };
   const revealed = data.revealed.filter(({ view }) => view === 'fields');
-  const statuses = new NodeStatuses();
-  let next = 0;
-  for (let i = 0; i < data.length; i++) {
-    // Apply the node state that the scenario recorded during an event at that event's last trace
-    // record, when the event is complete.
-    const event = data.event[i] as number;
-    for (; next < revealed.length && (revealed[next]?.event ?? 0) < event; next++) {
+  for (let i = 0, next = 0; i <= data.length; i++) {
+    // The fields that the scenario recorded during an event count at that event's last record.
+    for (; (revealed[next]?.event ?? Infinity) < (data.event[i] ?? Infinity); next++) {
       const { node, change } = revealed[next]!;
-      of(node).show(Math.max(0, i - 1), change as Fields);
+      replay.show(node, change as Fields);
+      note(node, i - 1);
     }
-    const id = data.node[i] as number;
-    if (id === 0) continue;
-    const [node, kind] = [data.string(id), data.kindAt(i)];
-    const status = statuses.apply(node, kind);
-    if (status !== undefined) of(node).setStatus(i, status, data.record(i).incarnation ?? 0);
-    const fields = kind === 'state' ? data.payloadAt(i) : undefined;
-    if (typeof fields === 'object' && fields !== null) of(node).show(i, fields as Fields);
-  }
-  for (const { node, change } of revealed.slice(next)) {
-    of(node).show(Math.max(0, data.length - 1), change as Fields);
+    // A payload that was too long for the page is a string.
+    const hasFields = data.kindAt(i) === 'state' && typeof data.payloadAt(i) === 'object';
+    if (!data.node[i] || !(hasFields || STATUS_KINDS.has(data.kindAt(i)))) continue;
+    replay.apply([data.record(i)]);
+    note(data.string(data.node[i]!), i);
   }
   return new Map([...histories].toSorted(([a], [b]) => byName(a, b)));
 }
