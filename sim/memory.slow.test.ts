@@ -1,5 +1,5 @@
 /** Checks that the heap does not grow with the number of events, with tracing off. */
-import { setFlagsFromString } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
@@ -10,7 +10,7 @@ const collect = runInNewContext('gc') as () => void;
 
 function heapBytes(): number {
   collect();
-  return process.memoryUsage().heapUsed;
+  return getHeapStatistics().used_heap_size;
 }
 
 const EVENTS = process.env['FAULTLAB_DEEP'] === '1' ? 10_000_000 : 500_000;

@@ -22,6 +22,7 @@ const ALONE = [
   'dgram.cjs',
   'fs.cjs',
   'details.cjs',
+  'services.cjs',
   'module.mjs',
 ];
 const ENDINGS = [

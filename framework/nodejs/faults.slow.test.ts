@@ -139,6 +139,10 @@ const file = writeSources({
     exports.secure = () => fetch('https://server').catch(() => {});
     exports.watch = () => require('fs').watch('.');
     exports.inspect = () => require('inspector').open();
+    exports.socket = () => new WebSocket('ws://server');
+    exports.groups = () => process.setgroups([]);
+    exports.hooks = () => require('v8').promiseHooks.onInit(() => {});
+    exports.atomics = () => Atomics.waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
     exports.addon = () => require('./build/fast.node');
     exports.optional = () => require('not-installed');
     exports.data = () => require('fs').readFileSync(__dirname + '/data.txt', 'utf8');
@@ -465,6 +469,10 @@ describe('bad input', () => {
     ['uses secure', 'TLS (fetch of https://server)'],
     ['uses watch', 'fs.watch'],
     ['uses inspect', 'inspector.open'],
+    ['uses socket', 'WebSocket'],
+    ['uses groups', 'process.setgroups'],
+    ['uses hooks', 'v8.promiseHooks.onInit'],
+    ['uses atomics', 'Atomics.waitAsync'],
     ['addon', 'the native add-on fast.node'],
   ])('"%s" ends the run with an error that names the package', async (part, feature) => {
     const error: unknown = await simulate([part]).catch((thrown: unknown) => thrown);

@@ -1,14 +1,17 @@
 /**
  * Goes through all globals, modules and exports of the running Node.js. Each must be simulated,
  * refused, or listed here as pure. An addition to Node.js therefore
- * cannot reach the host's clock, randomness, files or network unnoticed.
+ * cannot reach the host's clock, randomness, files or network unnoticed, or be missing.
  */
 import { execFileSync } from 'node:child_process';
 import { builtinModules, createRequire } from 'node:module';
 import { expect, test } from 'vitest';
 import { builtinModule } from './builtin-modules.ts';
+import { FileHandle } from './disk/file-handle.ts';
+import { processGlobals } from './globals.ts';
 import { LANGUAGE_BUILTINS, NEEDS_PROCESS, REPLACED } from './runtime/global-names.ts';
 import { inSomeProcess } from './runtime/current.ts';
+import { unsupported } from './runtime/unsupported.ts';
 
 /** The other globals that only compute, or that cannot be instantiated without a refused one. */
 const PURE_GLOBALS: readonly string[] = (
@@ -87,6 +90,57 @@ test('every function of a module is simulated, refused or pure', () => {
     });
   expect(sharedFunctions('stream')).toContain('pipeline');
   expect(unknown).toEqual([]);
+});
+
+/**
+ * Prints the path of each public name of a new Node.js process: the globals, the exports of the
+ * given modules, the members of such an object, and the methods of such a class.
+ */
+const LIST_NAMES = String.raw`
+  const isPublic = (name) => !/^(_|\d|constructor$)/.test(name);
+  const propertiesOf = (object) =>
+    object === null || object === Object.prototype
+      ? {}
+      : { ...propertiesOf(Object.getPrototypeOf(object)), ...Object.getOwnPropertyDescriptors(object) };
+  const namesOf = (object) => Object.keys(propertiesOf(object)).filter(isPublic);
+  const methodsOf = (prototype, all = propertiesOf(prototype)) =>
+    namesOf(prototype).filter((name) => typeof all[name].value === 'function');
+  const list = (path, value, depth) => {
+    if (value !== undefined) console.log(path);
+    if (typeof value === 'function' && value.prototype)
+      for (const name of methodsOf(value.prototype)) console.log(path + ' prototype ' + name);
+    if (typeof value !== 'object' || Array.isArray(value) || depth === 0) return;
+    for (const name of namesOf(value)) list(path + ' ' + name, value[name], depth - 1);
+  };
+  for (const name of Object.getOwnPropertyNames(globalThis)) list('global ' + name, globalThis[name], 1);
+  list('global crypto subtle', crypto.subtle, 1);
+  for (const name of process.argv.slice(2)) list(name, process.getBuiltinModule(name), 1);
+  await using handle = await process.getBuiltinModule('fs').promises.open(process.execPath);
+  list('FileHandle', handle.constructor, 0);`;
+
+test('no name of Node.js is missing, which a program would get as a TypeError', () => {
+  // The loader provides these three modules.
+  const modules = builtinModules.filter(
+    (name) => !NOT_LOADED.test(name) && !/^(process|console|module)$/.test(name),
+  );
+  const args = ['--input-type=module', '-', ...modules];
+  const paths = String(
+    execFileSync(process.execPath, args, { input: LIST_NAMES, stdio: 'pipe' }),
+  ).trim();
+  const isRefused = (value: unknown): boolean =>
+    typeof value === 'function' && String(value) === String(unsupported(''));
+  const isMissing = (path: string): boolean => {
+    const [root = '', ...keys] = path.split(' ');
+    let value: unknown = { global: processGlobals(), FileHandle }[root] ?? builtinModule(root);
+    for (const key of keys) {
+      if (value === undefined || isRefused(value)) break;
+      value = Reflect.get(Object(value) as object, key);
+    }
+    return value === undefined;
+  };
+  expect(paths).toContain('global process loadEnvFile\n');
+  expect(paths).toContain('net Socket prototype setNoDelay\n');
+  expect(inSomeProcess(() => paths.split('\n').filter(isMissing))).toEqual([]);
 });
 
 test.each(builtinModules.filter((name) => /^(node:|repl$|domain$|wasi$|_http_c)/.test(name)))(

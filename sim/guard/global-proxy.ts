@@ -20,7 +20,7 @@ export function isGuardProxy(value: unknown): boolean {
 
 /**
  * Temporarily replaces a global function with a proxy. This happens several times per run for about
- * seventy functions, so the proxy is cached as long as the original function stays the same.
+ * ninety functions, so the proxy is cached as long as the original function stays the same.
  */
 export class GlobalProxy {
   private readonly holder: readonly string[];
@@ -64,6 +64,30 @@ export class GlobalProxy {
       if (property === undefined) Reflect.deleteProperty(object, name);
       else if (!assign(there)) Reflect.defineProperty(object, name, property);
     };
+  }
+}
+
+/** Temporarily replaces the getter of a property. */
+export class GlobalGetter {
+  private readonly holder: readonly string[];
+  private readonly name: string;
+  private readonly get: () => unknown;
+
+  constructor(holder: readonly string[], name: string, get: () => unknown) {
+    this.holder = holder;
+    this.name = name;
+    this.get = get;
+    proxies.add(get);
+  }
+
+  /** Returns a function that restores the getter, or undefined if the host has no such getter. */
+  install(): (() => void) | undefined {
+    const { name, get } = this;
+    const object = resolve(this.holder);
+    const property = object && Object.getOwnPropertyDescriptor(object, name);
+    if (property?.get === undefined) return undefined;
+    Reflect.defineProperty(object!, name, { get });
+    return () => void Reflect.defineProperty(object!, name, property);
   }
 }
 

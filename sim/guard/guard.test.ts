@@ -8,6 +8,7 @@ const realRandom = Math.random;
 const TIMER = 'env.sleep or env.setTimer';
 const RANDOM = 'env.random';
 const CLOCK = 'env.now()';
+const INSTEAD_OF_MACHINE = 'a constant or a parameter of the scenario';
 const INSTEAD_OF_WEAK_REF = 'a strong reference that you let go of';
 const INSTEAD_OF_LOCALE_COMPARE = 'a comparison of code units';
 const INSTEAD_OF_LOCALE_FORMAT = 'String() or a format of your own';
@@ -65,6 +66,20 @@ const offences: [touched: string, instead: string, touch: () => unknown][] = [
   ['AbortSignal.timeout()', TIMER, () => AbortSignal.timeout(1)],
   ['process.uptime()', CLOCK, () => process.uptime()],
   ['process.cpuUsage()', CLOCK, () => process.cpuUsage()],
+  ['process.threadCpuUsage()', CLOCK, () => process.threadCpuUsage()],
+  ['process.resourceUsage()', CLOCK, () => process.resourceUsage()],
+  ['process.memoryUsage()', INSTEAD_OF_MACHINE, () => process.memoryUsage()],
+  ['performance.mark()', CLOCK, () => performance.mark('a')],
+  ['Event.prototype.timeStamp', CLOCK, () => new Event('a').timeStamp],
+  ['File.prototype.lastModified', CLOCK, () => new File([], 'a').lastModified],
+  ['Navigator.prototype.language', INSTEAD_OF_MACHINE, () => navigator.language],
+  ['sessionStorage', 'a variable or env.disk', () => sessionStorage.getItem('a')],
+  ['Intl.DurationFormat()', INSTEAD_OF_LOCALE_FORMAT, () => new Intl.DurationFormat()],
+  [
+    'Temporal.Instant.prototype.toLocaleString()',
+    INSTEAD_OF_LOCALE_FORMAT,
+    () => new Temporal.Instant(0n).toLocaleString(),
+  ],
 ];
 
 /** Returns the current values of the guarded globals, and whether each is an own property. */
@@ -79,6 +94,8 @@ function globals(): unknown[] {
     [AbortSignal, ['timeout']],
     [process.hrtime, ['bigint']],
     [Date, ['now']],
+    [globalThis, ['sessionStorage']],
+    [navigator, ['language', 'hardwareConcurrency']],
     [String.prototype, ['localeCompare']],
     [Number.prototype, ['toLocaleString']],
     [Date.prototype, ['toLocaleString', 'getHours', 'toString']],
@@ -97,6 +114,16 @@ function makeWorld(program: Program, options: Partial<WorldOptions> = {}): World
   world.addNode('n', program);
   return world;
 }
+
+test('node code may test for features, and use events and files without their times', async () => {
+  let seen: unknown[] = [];
+  const world = makeWorld(() => {
+    seen = [typeof sessionStorage, typeof navigator.userAgent, new File([], 'a').name];
+    seen.push(new EventTarget().dispatchEvent(new Event('a')), String(new Temporal.Instant(0n)));
+  });
+  await world.run();
+  expect(seen).toEqual(['object', 'string', 'a', true, '1970-01-01T00:00:00Z']);
+});
 
 describe('node code that uses a host global', () => {
   test.each(offences)(

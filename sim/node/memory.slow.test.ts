@@ -1,5 +1,5 @@
 /** Checks that memory use does not grow with the number of crashes. */
-import { setFlagsFromString } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
@@ -10,7 +10,7 @@ const collect = runInNewContext('gc') as () => void;
 
 function heapBytes(): number {
   collect();
-  return process.memoryUsage().heapUsed;
+  return getHeapStatistics().used_heap_size;
 }
 
 /** A node program that holds a large buffer and blocks in every way that `Env` offers. */

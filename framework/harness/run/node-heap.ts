@@ -16,7 +16,8 @@ export function collectedHeapBytes(passes: number = 2): number {
     collect = runInNewContext('gc') as () => void;
   }
   for (let pass = 0; pass < passes; pass++) collect();
-  return process.memoryUsage().heapUsed;
+  // A scenario calls this function while the guard rejects `process.memoryUsage`.
+  return getHeapStatistics().used_heap_size;
 }
 
 /** V8 collects before the heap reaches this size, unless a recent run was unusually large. */

@@ -44,7 +44,11 @@ export class Dir {
     if (this.#entries !== undefined) await this.close();
   }
 
-  async *[Symbol.asyncIterator](): AsyncGenerator {
+  [Symbol.asyncIterator](): AsyncGenerator {
+    return this.entries();
+  }
+
+  async *entries(): AsyncGenerator {
     try {
       for (let entry = await this.read(); entry !== null; entry = await this.read()) yield entry;
     } finally {

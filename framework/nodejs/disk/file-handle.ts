@@ -80,6 +80,10 @@ export class FileHandle extends EventEmitter {
     return result;
   }
 
+  getAsyncId(): number {
+    return this.fd;
+  }
+
   async close(): Promise<void> {
     const { fd } = this;
     if (fd === -1) return;

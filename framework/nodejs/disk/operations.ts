@@ -31,6 +31,7 @@ import type { Options } from './arguments.ts';
 import { descriptors, OpenFile } from './descriptors.ts';
 import { Dir } from './directory.ts';
 import { fileSystem, FileSystemError, NULL_DEVICE, systemCall } from './file-system.ts';
+import { glob } from './glob.ts';
 import { direntOf, fileSystemStats, statsOf } from './stats.ts';
 import type { Inode } from './inodes.ts';
 
@@ -328,7 +329,7 @@ const byDescriptor =
 
 export const operations: Readonly<Record<string, Operation>> = {
   ...{ open, close, read, write, fsync, readFile, writeFile, ftruncate, truncate, fstat },
-  ...{ mkdir, mkdtemp, opendir, rm, rmdir, rename, copyFile },
+  ...{ glob, mkdir, mkdtemp, opendir, rm, rmdir, rename, copyFile },
   fdatasync: fsync,
   stat: statAs('stat'),
   lstat: statAs('lstat'),

@@ -9,6 +9,7 @@ import { DECORATOR_PLUGIN } from './decorator-metadata.ts';
 import { FILE_SCOPE, GLOBALS, NODE_DEFINES, redirections } from '../runtime/global-names.ts';
 import { entryOptions } from './entry-options.ts';
 import { reportBuildInputs } from '../runtime/inputs.ts';
+import { WASM_PLUGIN } from './wasm-modules.ts';
 
 /** The code of an entry file and of everything that it imports. */
 export interface Bundle {
@@ -83,7 +84,7 @@ const LATE_REQUIRE_PLUGIN = `{
  */
 const BUILD_SCRIPT = `
   const { lateRequires, ...options } = JSON.parse(require('node:fs').readFileSync(0, 'utf8'));
-  options.plugins = [${DECORATOR_PLUGIN}, ${LATE_REQUIRE_PLUGIN}];
+  options.plugins = [${DECORATOR_PLUGIN}, ${LATE_REQUIRE_PLUGIN}, ${WASM_PLUGIN}];
   const decode = (bytes) => require(process.argv[2]).legacyHookDecode(bytes);
   ${BUILD_SOURCES_SCRIPT}(require(process.argv[1]), options, decode).then(
     ({ outputFiles, metafile, notes }) => ({
@@ -128,7 +129,7 @@ export function bundleFile(
     absWorkingDir: folder,
     outfile: resolve(folder, 'bundle.js'),
     ...({ bundle: true, write: false, metafile: true, logLevel: 'silent', logLimit: 0 } as const),
-    ...({ platform: 'node', target: 'es2023', sourcemap: 'external' } as const),
+    ...({ platform: 'node', target: 'node26', sourcemap: 'external' } as const),
     format: 'cjs' as 'cjs' | 'esm',
     sourcesContent: false,
     keepNames: true,

@@ -19,6 +19,7 @@ import { waitForBreakpoints } from './editor-breakpoints.ts';
 import { ADDON_LOADERS, bundleFile, type Bundle, type BundleOptions } from './bundle.ts';
 import { FILE_SCOPE, GLOBALS } from '../runtime/global-names.ts';
 import { ModuleTable, type Module } from './module-table.ts';
+import { requiredValue, withNodeModuleRules } from './module-rules.ts';
 import { simulatedPathOf } from '../runtime/simulated-path.ts';
 import { sectionsOf, splitByMode, type Section } from './sections.ts';
 import { onEdit } from '../runtime/inputs.ts';
@@ -27,9 +28,6 @@ import { hashString } from '../../../sim/index.ts';
 
 /** The `faultlab/*` modules that a bundle imports, by name. */
 export type ProvidedModules = ReadonlyMap<string, unknown>;
-
-/** Matches esbuild's function that wraps a CommonJS file, whose `module` has only `exports`. */
-const COMMONJS_HELPER = /^(var __commonJS\d* = )\(cb, mod\) => [^]*?^\};$/m;
 
 interface Bodies {
   readonly body: Body;
@@ -62,10 +60,7 @@ export class CompiledBundle {
 
   private compile(toFunction: ToFunction): Bodies {
     const { code: original, scripts, isAsync } = this.bundle;
-    const code = original.replace(
-      COMMONJS_HELPER,
-      (helper, start: string) => `${start}${FILE_SCOPE}.define;${helper.replaceAll(/[^\n]/g, '')}`,
-    );
+    const code = withNodeModuleRules(original);
     const parameters = `module, exports, require, ${GLOBALS}, ${FILE_SCOPE}`;
     const compile = (keyword: string, body: string): Body =>
       toFunction(`${keyword} (${parameters})`, body);
@@ -209,6 +204,7 @@ function sharedGlobals(): Globals {
 /** Provides `__filename`, `__dirname` and `import.meta` for whichever file reads them. */
 function fileScope(main: string | undefined): object {
   const own = (): string => runningFile() ?? '';
+  const metas = new Map<string, object>();
   return {
     ...undoableDefiners,
     get filename() {
@@ -218,22 +214,20 @@ function fileScope(main: string | undefined): object {
       return simulatedPathOf(dirname(own()));
     },
     get meta() {
-      const file = own();
-      const filename = simulatedPathOf(file);
-      const url = pathToFileURL(filename).href;
-      const resolveUrl = (name: string): string =>
-        name.startsWith('.')
-          ? new URL(name, url).href
-          : pathToFileURL(locateModule(name, file)).href;
-      return {
-        url,
-        filename,
-        dirname: dirname(filename),
-        main: file === main,
-        resolve: resolveUrl,
-      };
+      return metas.getOrInsertComputed(own(), (file) => metaOf(file, file === main));
     },
+    requiredValue,
   };
+}
+
+function metaOf(file: string, isMain: boolean): object {
+  const filename = simulatedPathOf(file);
+  const url = pathToFileURL(filename).href;
+  const resolveUrl = (name: string): string => {
+    if (/^[./]/.test(name) || URL.canParse(name)) return new URL(name, url).href;
+    return isBuiltin(name) ? `node:${name}` : pathToFileURL(locateModule(name, file)).href;
+  };
+  return { dirname: dirname(filename), filename, main: isMain, resolve: resolveUrl, url };
 }
 
 function realFile(path: string | URL): string {
@@ -265,7 +259,7 @@ function requireFor(
   from?: string,
 ): (name: string) => unknown {
   const caller = (): string => from ?? runningFile() ?? resolve('index.js');
-  const require = (name: string): unknown => {
+  const load = (name: string): unknown => {
     const found = provided.get(name) ?? specialModule(name, provided, table) ?? builtinModule(name);
     if (found !== undefined) return found;
     const file = name.endsWith('.node') ? name : resolveModule(name, caller());
@@ -277,7 +271,9 @@ function requireFor(
     );
   };
   const resolveName = (name: string): string => locateModule(name, caller());
+  const require = (name: string): unknown => requiredValue(load(name));
   return Object.assign(require, {
+    namespaceOf: load,
     resolve: resolveName,
     cache: table.cache,
     main: table.main,

@@ -4,6 +4,7 @@
  */
 import host from 'node:crypto';
 import { withCallback, type AnyFunction } from '../runtime/callbacks.ts';
+import { now } from '../runtime/date.ts';
 import { argumentError, codedError } from '../runtime/errors.ts';
 import { rejectUse, simulateModule } from '../runtime/unsupported.ts';
 import { bytesOf, subtle } from './web-crypto.ts';
@@ -35,9 +36,18 @@ function randomInt(first: number, second?: number): number {
 }
 
 function randomUUID(): string {
+  return formatUuid(randomBytes(16), 4);
+}
+
+function randomUUIDv7(): string {
   const bytes = randomBytes(16);
-  // Version 4 and variant 1 (RFC 9562, section 5.4).
-  bytes[6] = (bytes[6]! & 0x0f) | 0x40;
+  bytes.writeUIntBE(now(), 0, 6);
+  return formatUuid(bytes, 7);
+}
+
+/** Sets the version and the variant of a UUID (RFC 9562, section 4), and returns its text. */
+function formatUuid(bytes: Buffer, version: number): string {
+  bytes[6] = (bytes[6]! & 0x0f) | (version << 4);
   bytes[8] = (bytes[8]! & 0x3f) | 0x80;
   return bytes.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }
@@ -79,6 +89,7 @@ const PURE = [
   ...['createSecretKey', 'createPublicKey', 'createPrivateKey', 'KeyObject', 'X509Certificate'],
   ...['pbkdf2Sync', 'scryptSync', 'hkdfSync', 'createVerify', 'Verify', 'getCipherInfo'],
   ...['privateDecrypt', 'publicDecrypt', 'privateEncrypt', 'getFips'],
+  ...['argon2Sync', 'createMac', 'getMacs'],
 ];
 
 export const crypto: object = simulateModule(
@@ -88,7 +99,15 @@ export const crypto: object = simulateModule(
     ...webcrypto,
     webcrypto,
     randomBytes: withOptionalCallback(randomBytes),
-    pseudoRandomBytes: withOptionalCallback(randomBytes),
+    ...Object.fromEntries(
+      ['pseudoRandomBytes', 'prng', 'rng'].map((alias) => [
+        alias,
+        withOptionalCallback(randomBytes),
+      ]),
+    ),
+    randomUUIDv7,
+    fips: 0,
+    argon2: withCallback(host.argon2Sync),
     randomInt: withOptionalCallback(randomInt),
     randomFillSync,
     randomFill: withCallback(randomFillSync),

@@ -10,7 +10,7 @@ import { perProcess } from '../runtime/current.ts';
 import { allowType, argumentError, codedError, lookupError } from '../runtime/errors.ts';
 import { requireType, socketError, validPort, validSignal } from '../runtime/errors.ts';
 import { LoopReference } from '../runtime/event-loop.ts';
-import { simulateModule, unsupported } from '../runtime/unsupported.ts';
+import { refuseMissing, simulateModule } from '../runtime/unsupported.ts';
 
 interface Datagram {
   /** The bytes, as a Latin-1 string. */
@@ -280,14 +280,20 @@ class Socket extends EventEmitter {
     return this;
   }
 
+  getSendQueueSize(): number {
+    return 0;
+  }
+
+  getSendQueueCount(): number {
+    return 0;
+  }
+
   #requireOpen(): void {
     if (this.#state === 'closed') throw codedError('ERR_SOCKET_DGRAM_NOT_RUNNING', 'Not running');
   }
 }
 
-for (const name of ['setBroadcast', 'addMembership', 'dropMembership', 'setMulticastTTL']) {
-  Object.assign(Socket.prototype, { [name]: unsupported(`dgram.Socket.${name}`) });
-}
+refuseMissing('dgram.Socket', host.Socket.prototype, Socket.prototype);
 
 export const dgram: object = simulateModule('dgram', host, {
   Socket,

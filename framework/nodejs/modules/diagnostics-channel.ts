@@ -3,7 +3,7 @@ import type { AsyncLocalStorage } from 'node:async_hooks';
 import host from 'node:diagnostics_channel';
 import { perProcess } from '../runtime/current.ts';
 import { requireFunction } from '../runtime/errors.ts';
-import { simulateModule } from '../runtime/unsupported.ts';
+import { refuseMissing, simulateModule } from '../runtime/unsupported.ts';
 
 type Subscriber = (message: unknown, name: string | symbol) => void;
 type Work = (...args: unknown[]) => unknown;
@@ -169,6 +169,8 @@ class TracingChannel {
     this.error.publish(context);
   }
 }
+
+refuseMissing('diagnostics_channel.Channel', host.Channel.prototype, Channel.prototype);
 
 export const diagnosticsChannel: object = simulateModule('diagnostics_channel', host, {
   Channel,

@@ -56,6 +56,8 @@ const settings = {
 function withResolver(module: Record<string, unknown>): object {
   class Resolver {
     cancel(): void {}
+
+    setLocalAddress(): void {}
   }
   const methods = Object.entries(module).filter(([name]) =>
     /^(resolve|reverse|[gs]etServers)/.test(name),

@@ -193,12 +193,17 @@ export const http: object = Object.defineProperty(
       get: (...args: unknown[]) => request(...args).end(),
       createServer: (...args: unknown[]) => new Server(...args),
       setMaxIdleHTTPParsers: (max: number) => void validInteger(max, 'max', 1),
-      WebSocket: undefined,
       globalAgent: undefined,
     },
     [
-      ...['IncomingMessage', 'OutgoingMessage', 'maxHeaderSize'],
-      ...['validateHeaderName', 'validateHeaderValue'],
+      ...[
+        'IncomingMessage',
+        'OutgoingMessage',
+        'maxHeaderSize',
+        'websocketMask',
+        'websocketUnmask',
+      ],
+      ...['validateHeaderName', 'validateHeaderValue', 'isValidHeaderName', 'isValidHeaderValue'],
     ],
   ),
   'globalAgent',
@@ -228,5 +233,5 @@ export const https: object = simulateModule('https', hostHttps, {
     ]),
   ),
   Agent: SecureAgent,
-  globalAgent: { protocol: 'https:', options: {} },
+  globalAgent: new SecureAgent(),
 });

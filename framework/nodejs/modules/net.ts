@@ -22,7 +22,7 @@ Object.defineProperty(Server, Symbol.hasInstance, {
 });
 
 /** These defaults have no effect, because each node has one address. */
-const familySelection = perProcess(() => ({ isOn: true, timeoutMs: 250 }));
+const familySelection = perProcess(() => ({ isOn: true, timeoutMs: 500 }));
 
 export const net: object = simulateModule(
   'net',

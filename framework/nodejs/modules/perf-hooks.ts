@@ -3,7 +3,8 @@ import host from 'node:perf_hooks';
 import { inspect } from 'node:util';
 import { currentProcess, perProcess } from '../runtime/current.ts';
 import { addHostHook } from '../runtime/host-hooks.ts';
-import { rejectUse, simulateModule } from '../runtime/unsupported.ts';
+import { addStandIns } from '../runtime/stand-ins.ts';
+import { refuseMissing, rejectUse, simulateModule } from '../runtime/unsupported.ts';
 import { EPOCH_MS, uptimeMs } from '../runtime/date.ts';
 
 interface Entry {
@@ -34,11 +35,32 @@ function timeOf(mark: unknown): number | undefined {
   return recorded().entries.findLast((entry) => entry.name === mark)?.startTime;
 }
 
+/** Simulated code takes no time, so the event loop is always idle. */
+const eventLoopUtilization = (): object => ({ idle: uptimeMs(), active: 0, utilization: 0 });
+
+const timeOrigin = (): number => EPOCH_MS + currentProcess().startedMs;
+
+function nodeTiming(): object {
+  return {
+    ...{ name: 'node', entryType: 'node', startTime: 0, duration: uptimeMs() },
+    ...{ nodeStart: 0, v8Start: 0, environment: 0, bootstrapComplete: 0, loopStart: 0 },
+    ...{ loopExit: -1, idleTime: uptimeMs() },
+  };
+}
+
 export const performance: object = {
   now: uptimeMs,
   get timeOrigin() {
-    return EPOCH_MS + currentProcess().startedMs;
+    return timeOrigin();
   },
+  get nodeTiming() {
+    return nodeTiming();
+  },
+  toJSON: () => ({
+    nodeTiming: nodeTiming(),
+    timeOrigin: timeOrigin(),
+    eventLoopUtilization: eventLoopUtilization(),
+  }),
   mark: (name: string) => record(name, 'mark', uptimeMs()),
   measure(name: string, from?: string | { start?: unknown; end?: unknown }, to?: string) {
     const { start, end } = typeof from === 'object' ? from : { start: from, end: to };
@@ -49,16 +71,23 @@ export const performance: object = {
   getEntriesByType: (type: string) => recorded().entries.filter((e) => e.entryType === type),
   clearMarks: (name?: string) => clear('mark', name),
   clearMeasures: (name?: string) => clear('measure', name),
+  // No resource timing is recorded, so the only event, which reports a full buffer, never occurs.
   markResourceTiming() {},
-  // Simulated code takes no time, so the event loop is always idle.
-  eventLoopUtilization: () => ({ idle: uptimeMs(), active: 0, utilization: 0 }),
+  clearResourceTimings() {},
+  setResourceTimingBufferSize() {},
+  addEventListener() {},
+  removeEventListener() {},
+  onresourcetimingbufferfull: null,
+  eventLoopUtilization,
 };
+refuseMissing('performance', host.Performance.prototype, performance);
 
 /** The times of events. The host's `Event` records the host's clock, so the first read counts. */
 const eventTimes = new WeakMap<object, number>();
-addHostHook(Event.prototype, 'timeStamp', function (this: object) {
-  if (!eventTimes.has(this)) eventTimes.set(this, uptimeMs());
-  return eventTimes.get(this);
+addStandIns(Event.prototype, {
+  timeStamp(this: object) {
+    return eventTimes.getOrInsertComputed(this, uptimeMs);
+  },
 });
 // The host prints its own timestamp without calling the getter.
 addHostHook(
@@ -89,11 +118,15 @@ export class PerformanceObserver {
   }
 
   disconnect(): void {}
+
+  takeRecords(): Entry[] {
+    return [];
+  }
 }
 
 export const perfHooks: object = simulateModule(
   'perf_hooks',
   host,
-  { performance, monitorEventLoopDelay, PerformanceObserver },
+  { performance, eventLoopUtilization, monitorEventLoopDelay, PerformanceObserver },
   ['createHistogram'],
 );

@@ -2,7 +2,7 @@
 import os from 'node:os';
 import { types } from 'node:util';
 import { FS_CONSTANTS as constants } from '../disk/arguments.ts';
-import { rejectUse } from '../runtime/unsupported.ts';
+import { rejectUse, unsupported } from '../runtime/unsupported.ts';
 
 export const MEMORY: Readonly<NodeJS.MemoryUsage> = {
   rss: 2 ** 26,
@@ -27,6 +27,7 @@ export const processReport: object = {
   // The loaders of native add-ons read the report. Without it, they would start a child process.
   report: {
     getReport: () => ({ header: { glibcVersionRuntime: '2.36' }, sharedObjects: [] }),
+    writeReport: unsupported('process.report.writeReport'),
   },
   getActiveResourcesInfo: () => [],
   _getActiveHandles: () => [],

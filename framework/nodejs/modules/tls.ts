@@ -2,7 +2,7 @@
 import { Duplex } from 'node:stream';
 import host from 'node:tls';
 import { Socket } from '../network/socket.ts';
-import { rejectUse, simulateModule, unsupported } from '../runtime/unsupported.ts';
+import { refuseMissing, rejectUse, simulateModule, unsupported } from '../runtime/unsupported.ts';
 
 /**
  * Some HTTP clients wrap a dummy stream in a TLS socket when they are imported, to get at an
@@ -17,8 +17,11 @@ class TLSSocket extends Duplex {
   }
 }
 
+refuseMissing('tls.TLSSocket', host.TLSSocket.prototype, TLSSocket.prototype);
+
 export const tls: object = simulateModule('tls', host, {
   TLSSocket,
+  rootCertificates: [],
   connect: unsupported('TLS (tls.connect)'),
   createServer: unsupported('TLS (tls.createServer)'),
 });

@@ -3,13 +3,14 @@ import host from 'node:util';
 import { getCallSites } from '../runtime/stack-traces.ts';
 import { currentProcess } from '../runtime/current.ts';
 import { simulateModule } from '../runtime/unsupported.ts';
+import { debounce, throttle } from './rate-limits.ts';
 
 const PURE = (
   'callbackify promisify inherits format formatWithOptions inspect types diff parseEnv aborted ' +
   'getSystemErrorMap getSystemErrorName getSystemErrorMessage convertProcessSignalToExitCode ' +
   'transferableAbortSignal transferableAbortController ' +
   'stripVTControlCharacters toUSVString TextDecoder TextEncoder MIMEType MIMEParams ' +
-  'markPromiseAsHandled isDeepStrictEqual isArray'
+  'markPromiseAsHandled isDeepStrictEqual isPartialDeepStrictEqual isArray'
 ).split(' ');
 
 const debuglog = (): unknown => Object.assign(() => {}, { enabled: false });
@@ -30,6 +31,8 @@ export const util: object = simulateModule(
       return options?.validateStream === false ? styled : text;
     },
     getCallSites,
+    debounce,
+    throttle,
   },
   PURE,
 );

@@ -7,12 +7,11 @@ import host from 'node:zlib';
 import { callable, withCallback, type AnyFunction } from '../runtime/callbacks.ts';
 import { currentProcess } from '../runtime/current.ts';
 import { codedError } from '../runtime/errors.ts';
-import { simulateModule } from '../runtime/unsupported.ts';
+import { rejectUse, simulateModule } from '../runtime/unsupported.ts';
 
 const FORMATS = [
   ...['Deflate', 'Inflate', 'Gzip', 'Gunzip', 'DeflateRaw', 'InflateRaw', 'Unzip'],
-  ...['BrotliCompress', 'BrotliDecompress'],
-  ...['ZstdCompress', 'ZstdDecompress'].filter((format) => format in host),
+  ...['BrotliCompress', 'BrotliDecompress', 'ZstdCompress', 'ZstdDecompress'],
 ];
 
 /** The internals of a host stream that its synchronous functions use. */
@@ -52,6 +51,10 @@ class ZlibStream extends Transform {
     const marker = Buffer.alloc(0);
     flushFlags.set(marker, typeof kind === 'number' ? kind : this.#engine._defaultFullFlushFlag);
     this.write(marker, done);
+  }
+
+  params(): void {
+    rejectUse('the method params of a zlib stream');
   }
 
   reset(): void {
@@ -101,7 +104,7 @@ export const zlib: object = simulateModule(
   'zlib',
   host,
   { ...host.constants, ...Object.fromEntries(FORMATS.flatMap(exportsOf)) },
-  ['crc32', 'codes'],
+  ['crc32', 'crc32c', 'codes'],
 );
 
 /** Returns a class like `CompressionStream`. `formats` maps its formats to those of `node:zlib`. */

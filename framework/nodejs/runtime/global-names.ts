@@ -10,26 +10,26 @@ export const REFUSED_GLOBALS: readonly string[] = [
   'MessageChannel',
   'BroadcastChannel',
   'PerformanceMark',
+  'WebSocket',
 ];
 
-/** The globals that are undefined. Only some versions of Node.js have them, so libraries check. */
-export const ABSENT_GLOBALS: readonly string[] = [
-  ...['WebSocket', 'EventSource', 'navigator', 'localStorage', 'sessionStorage'],
-];
+/** The globals that are undefined, because Node.js has them only with a flag. */
+export const ABSENT_GLOBALS: readonly string[] = ['EventSource', 'localStorage'];
 
 /** The globals that are simulated as a whole. */
 export const REPLACED: readonly string[] = [
   ...['setTimeout', 'setInterval', 'setImmediate', 'clearTimeout', 'clearInterval'],
   ...['clearImmediate', 'Date', 'performance', 'crypto', 'process', 'fetch', 'Buffer', 'Intl'],
   ...['WeakRef', 'FinalizationRegistry', 'WebAssembly', 'PerformanceObserver', 'File'],
-  ...['CompressionStream', 'DecompressionStream', 'globalThis', 'global'],
+  ...['CompressionStream', 'DecompressionStream', 'globalThis', 'global', 'Temporal'],
+  ...['navigator', 'sessionStorage'],
   ...REFUSED_GLOBALS,
   ...ABSENT_GLOBALS,
 ];
 
 /** The host's own globals that work only in a node that has a simulated process. */
 export const NEEDS_PROCESS: readonly string[] = [
-  ...['Math.random', 'AbortSignal', 'Headers', 'Request', 'Response', 'FormData', 'Temporal'],
+  ...['Math.random', 'AbortSignal', 'Headers', 'Request', 'Response', 'FormData'],
   ...['ReadableStream', 'WritableStream', 'TransformStream', 'Event', 'CustomEvent', 'Atomics'],
 ];
 

@@ -27,7 +27,7 @@ const shared = new Snapshot(({ object, key, before, after }) => {
   if (object === globalThis && before !== undefined) return true;
   // The guards and the stand-ins replace functions, and put them back themselves.
   const isOurs = (property: PropertyDescriptor | undefined): boolean =>
-    isGuardProxy(property?.value) || isStandIn(property?.value);
+    [property?.value, property?.get].some((one) => isGuardProxy(one) || isStandIn(one));
   return isOurs(after) || (isOurs(before) && !isGuarded());
 });
 

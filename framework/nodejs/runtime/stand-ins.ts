@@ -12,6 +12,7 @@ type Holder = Record<string, AnyFunction>;
 interface StandIn {
   readonly holder: Holder;
   readonly name: string;
+  readonly isGetter: boolean;
   readonly original: AnyFunction;
   readonly simulated: AnyFunction;
 }
@@ -25,12 +26,18 @@ export function isStandIn(value: unknown): boolean {
   return installed.has(value as object);
 }
 
-/** Registers simulated versions of some of an object's functions. */
+/** Registers simulated versions of some of an object's functions or getters. */
 export function addStandIns(object: object, functions: Readonly<Record<string, unknown>>): void {
   const holder = object as Holder;
   for (const [name, simulated] of Object.entries(functions)) {
-    standIns.push({ holder, name, original: holder[name]!, simulated: simulated as AnyFunction });
+    const getter = getterOf(holder, name);
+    const [isGetter, original] = [getter !== undefined, getter ?? holder[name]!];
+    standIns.push({ holder, name, isGetter, original, simulated: simulated as AnyFunction });
   }
+}
+
+function getterOf(holder: Holder, name: string): AnyFunction | undefined {
+  return Object.getOwnPropertyDescriptor(holder, name)?.get;
 }
 
 /** Returns true while the simulator's guards have replaced the host's globals. */
@@ -44,8 +51,8 @@ export function isGuarded(): boolean {
  */
 export function installStandIns(applies: () => boolean): void {
   if (process.nextTick === installedNextTick || !isGuarded()) return;
-  for (const { holder, name, original, simulated } of standIns) {
-    const guard = holder[name]!;
+  for (const { holder, name, isGetter, original, simulated } of standIns) {
+    const guard = isGetter ? getterOf(holder, name)! : holder[name]!;
     // A library may save the stand-in, and call it when no simulation is running.
     const choose = (): AnyFunction => (applies() ? simulated : isGuarded() ? guard : original);
     const standIn = function (this: unknown, ...args: unknown[]): unknown {
@@ -55,7 +62,8 @@ export function installStandIns(applies: () => boolean): void {
     };
     standIn.prototype = simulated.prototype as unknown;
     installed.add(standIn);
-    holder[name] = standIn;
+    if (isGetter) Object.defineProperty(holder, name, { get: standIn });
+    else holder[name] = standIn;
   }
   installedNextTick = process.nextTick;
   // A guarded console method takes all guards off and on again, which removes the stand-ins.

@@ -111,6 +111,10 @@ export function createConsole(): object {
     time: (label = 'default') => void started.set(label, uptimeMs()),
     timeLog,
     timeEnd: timeLog,
+    // These methods only report to a debugger.
+    ...{ profile() {}, profileEnd() {}, timeStamp() {} },
+    context: () => new Console(new Writable({ write: (_chunk, _encoding, done) => done() })),
+    createTask: () => ({ run: (task: () => unknown) => task() }),
     get _stdout() {
       return stdout(owner);
     },

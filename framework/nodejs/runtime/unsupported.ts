@@ -15,6 +15,10 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
     'Use an http: URL, or turn TLS off in the options of the client or server.',
   ],
   [/dispatcher/, 'Import fetch from the package undici instead.'],
+  [
+    /^(http\.)?WebSocket/,
+    'Import WebSocket from the package ws, and pass it to a library that needs one.',
+  ],
   [/^http2\./, 'Use HTTP/1.1.'],
   [/^(child_process|cluster)\./, 'Run the other program as a node of its own, with nodeProgram.'],
   [/^worker_threads\./, 'Do the work on the main thread, or in a node of its own.'],
@@ -78,8 +82,8 @@ export function unsupported(feature: string): () => never {
 
 /**
  * Returns a module with all the exports of the host's module `name`. An export comes from
- * `simulated` if it is there. Otherwise a function is unsupported, unless `pure` lists it, and a
- * constant is copied. A function that a later Node.js adds therefore never reaches the real system.
+ * `simulated` if it is there. Otherwise a function is unsupported, unless `pure` lists it, and so are
+ * the functions of a nested object. A constant is copied. A function that a later Node.js adds therefore never reaches the real system.
  */
 export function simulateModule(
   name: string,
@@ -98,9 +102,27 @@ export function simulateModule(
     if (pure.includes(key)) exported[key] = (host as Record<string, unknown>)[key];
     else if (typeof value === 'function') exported[key] = unsupported(`${name}.${key}`);
     else if (get === undefined && isConstant(key, value)) exported[key] = value;
+    else if (typeof value === 'object') exported[key] = refusedObject(`${name}.${key}`, value);
     else if (!/^[A-Z_]+$/.test(key)) exported[key] = unsupported(`${name}.${key}`);
   }
   return Object.assign(exported, simulated);
+}
+
+/** Returns an object with the methods of the host's, but without its data. */
+function refusedObject(name: string, host: object | null): object | null {
+  if (host === null) return null;
+  if (Array.isArray(host)) return [];
+  return refuseMissing(name, host, {});
+}
+
+/** Gives `own` an unsupported version of each public method of `host` that it lacks. */
+export function refuseMissing(name: string, host: object | null, own: object): object {
+  if (host === null) return own;
+  for (const [key, { value }] of Object.entries(Object.getOwnPropertyDescriptors(host))) {
+    if (typeof value === 'function' && !(key in own) && !key.startsWith('_'))
+      Reflect.set(own, key, unsupported(`${name}.${key}`));
+  }
+  return refuseMissing(name, Object.getPrototypeOf(host) as object | null, own);
 }
 
 function isConstant(key: string, value: unknown): boolean {

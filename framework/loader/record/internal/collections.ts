@@ -13,6 +13,8 @@ const KEYED = new Map<unknown, Access>([
   ['get', 'lookup'],
   ['has', 'lookup'],
   ['set', 'entry'],
+  ['getOrInsert', 'entry'],
+  ['getOrInsertComputed', 'entry'],
   ['add', 'entry'],
   ['delete', 'entry'],
   ['clear', 'rearrange'],

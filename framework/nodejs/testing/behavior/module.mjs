@@ -10,5 +10,8 @@ console.log('promises precede ticks in an ES module:', order.join());
 console.log(nameOf(import.meta.url), path.isAbsolute(import.meta.dirname), typeof os.hostname());
 console.log(Object.keys(createRequire(import.meta.url)('./cases.cjs')).join());
 console.log(typeof (await import('node:fs')).readFileSync);
+import.meta.own = 1;
+console.log(import.meta.main, Object.keys(import.meta).join());
+console.log(['fs', 'node:fs', '/a.js'].map((name) => import.meta.resolve(name)).join());
 console.log('done');
 export default order;

@@ -2,6 +2,6 @@
 declare module 'picomatch' {
   export default function picomatch(
     pattern: string | readonly string[],
-    options?: { readonly dot?: boolean; readonly noextglob?: boolean },
+    options?: Readonly<Partial<Record<'dot' | 'noextglob' | 'nonegate' | 'windows', boolean>>>,
   ): (path: string) => boolean;
 }
