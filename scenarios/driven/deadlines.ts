@@ -10,6 +10,8 @@ export interface Deadlines {
   /** True if `callTimeoutMs` limits each call, and not only the time in which no call returns. */
   readonly limitsEachCall: boolean;
   readonly timeoutMs: number;
+  /** The time at which the test starts. Default: 0. */
+  readonly startAtMs?: number | undefined;
 }
 
 const MAX_NAMED_CALLS = 3;
@@ -17,11 +19,11 @@ const MAX_NAMED_CALLS = 3;
 /** Fails the run when it exceeds a limit. */
 export async function enforceDeadlines(
   session: Session,
-  { callTimeoutMs, limitsEachCall, timeoutMs }: Deadlines,
+  { callTimeoutMs, limitsEachCall, timeoutMs, startAtMs = 0 }: Deadlines,
 ): Promise<void> {
   const { t } = session;
   const calmMs = (faults = t.plan.faults): number =>
-    Math.max(lastChangeMs(faults), session.pacedUntilMs);
+    Math.max(lastChangeMs(faults), session.pacedUntilMs, startAtMs);
   const limited = (): Call[] => {
     const pending = [...session.pending];
     // The calls that outlive the test's body have lost a race, and need not return.

@@ -7,6 +7,7 @@ import type { ScenarioTester } from '../../framework/harness/run/scenario-tester
 import { pack } from '../../sim/index.ts';
 import { FNV_START } from '../../sim/kernel/digest.ts';
 import { avalanche } from '../../sim/random/bits.ts';
+import { isNeighbour } from './neighbours.ts';
 import { fold } from './state-hash.ts';
 
 type AnyOperation = Operation<unknown, unknown>;
@@ -18,11 +19,11 @@ export class HistoryReader {
   private readonly hashes: number[] = [fold(FNV_START, '[')];
   /** The JSON of each hashed line that was pending, by its index. */
   private readonly pendingTexts = new Map<number, string>();
-  /** The copy of each line's operation, or undefined if the operation has failed. */
+  /** The copy of each line's operation, or undefined if the test does not see it. */
   private readonly copies: (AnyOperation | undefined)[] = [];
   /** The indices of the lines whose operations may still be read differently. */
   private open: number[] = [];
-  private hasFailedLines = false;
+  private hasHiddenLines = false;
 
   /** @param check the lab's check of the history, which decides how an uncertain result is read */
   constructor(t: ScenarioTester, check: Check | undefined) {
@@ -53,8 +54,8 @@ export class HistoryReader {
     const { plan, history, world } = this.t;
     const { lines } = history;
     while (copies.length < lines.length) this.open.push(copies.push(undefined) - 1);
-    const indices = this.open.filter((index) => lines[index]!.status !== 'failed');
-    for (const index of this.open) if (lines[index]!.status === 'failed') this.drop(index);
+    const indices = this.open.filter((index) => isShown(lines[index]!));
+    for (const index of this.open) if (!isShown(lines[index]!)) this.drop(index);
     const open = indices.map((index) => lines[index]!);
     const { counters } = world.network;
     const run = { plan, history: open, counters, activity: new Map<string, number>() };
@@ -64,13 +65,17 @@ export class HistoryReader {
         copies[indices[i]!] = frozen(pack(one).value as AnyOperation);
     }
     this.open = indices.filter((index) => isUncertain(lines[index]!));
-    return (this.hasFailedLines ? copies.filter(Boolean) : copies.slice()) as AnyOperation[];
+    return (this.hasHiddenLines ? copies.filter(Boolean) : copies.slice()) as AnyOperation[];
   }
 
   private drop(index: number): void {
     this.copies[index] = undefined;
-    this.hasFailedLines = true;
+    this.hasHiddenLines = true;
   }
+}
+
+function isShown({ status, client }: HistoryLine): boolean {
+  return status !== 'failed' && !isNeighbour(client);
 }
 
 /** A put that has returned ErrMaybe becomes pending if the network delivers a request late. */

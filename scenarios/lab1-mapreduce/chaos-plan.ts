@@ -1,4 +1,5 @@
-import type { FaultAction, Kinds, RecipeName } from '../../sim/index.ts';
+import { z } from 'zod';
+import type { FaultAction, Kinds, Random, RecipeName } from '../../sim/index.ts';
 import type { Intermediate } from '../../mapreduce/index.ts';
 import { outputName } from '../../mapreduce/index.ts';
 import { drawChaos, drawWorld } from '../../framework/definitions/define/chaos.ts';
@@ -147,11 +148,21 @@ export function drawLostDisks(stream: DrawStream, params: ChaosParams): Partial<
   };
 }
 
-function drawReader(stream: DrawStream, { reads, reduces }: ChaosParams): Decisions['clients'] {
-  const random = stream(`client/${READER}`);
-  const intents = Array.from({ length: reads }, (): Intent => {
+function drawReader(stream: DrawStream, params: ChaosParams): Decisions['clients'] {
+  return [{ id: READER, settings: {}, intents: drawReads(stream(`client/${READER}`), params) }];
+}
+
+/** The schema of a planned read of an output file. */
+export const readIntent: z.ZodType<{ op: 'read'; file: string; thinkMs: number }> = z.strictObject({
+  op: z.literal('read'),
+  file: z.string(),
+  thinkMs: z.number().min(0).max(3_600_000).default(0),
+});
+
+/** Draws the operations of one client that reads output files. */
+export function drawReads(random: Random, { reads, reduces }: ChaosParams): Intent[] {
+  return Array.from({ length: reads }, (): Intent => {
     const file = outputName(random.below(reduces));
     return { op: 'read', file, thinkMs: random.between(1, 100) };
   });
-  return [{ id: READER, settings: {}, intents }];
 }

@@ -18,7 +18,7 @@ import {
   type ScenarioDefinition,
 } from '../../framework/definitions/define/scenario.ts';
 import type { Tester } from '../../framework/definitions/define/tester.ts';
-import { drawJobChaos, drawLostDisks, drawPowerCuts, READER } from './chaos-plan.ts';
+import { drawJobChaos, drawLostDisks, drawPowerCuts, READER, readIntent } from './chaos-plan.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, mapReduceLayers } from './cluster.ts';
 import { revealing } from './data-panel.ts';
@@ -72,12 +72,6 @@ function paramsWith(own: Partial<typeof DEFAULTS>) {
 const params = paramsWith({});
 type Params = z.output<typeof params>;
 type Run = Tester<Params, MapReduceLayers>;
-
-const readIntent = z.strictObject({
-  op: z.literal('read'),
-  file: z.string(),
-  thinkMs: z.number().min(0).max(3_600_000).default(0),
-});
 
 const apps: Readonly<Record<Params['app'], Application>> = {
   'word-count': wordCount,

@@ -11,7 +11,7 @@ import { sleepUntil, startField } from '../../framework/definitions/define/follo
 import { addLock } from './recorded-lock.ts';
 
 /** An operation that acquires nested locks, holds them, and releases them. */
-const holdIntent: z.ZodType<{
+export const holdIntent: z.ZodType<{
   op: 'hold';
   locks: string[];
   holdMs: number;
@@ -49,20 +49,23 @@ export function addHolders<P>(
   for (const client of t.clients) {
     const intents = t.intentsOf(client, holdIntent);
     const settings = t.settingsOf(client, patienceSettings);
-    t.addClient(client.id, (env) => holdInTurn(t, env, makeClerk(env, settings), intents, isOver));
+    t.addClient(client.id, (env) => {
+      const clerk = makeClerk(env, settings);
+      return holdInTurn(env, (name) => addLock(t, env, clerk, name), intents, isOver);
+    });
   }
 }
 
-async function holdInTurn<P>(
-  t: Tester<P, Pick<KvLayers, 'makeLock'>>,
+/** Executes one client's planned operations. `makeLock` is called once per name. */
+export async function holdInTurn(
   env: Env,
-  clerk: KvClerk,
+  makeLock: (name: string) => Lock,
   intents: readonly z.output<typeof holdIntent>[],
   isOver: () => boolean = () => false,
 ): Promise<void> {
   const locks = new Map<string, Lock>();
   const lockOf = (name: string): Lock => {
-    const lock = locks.get(name) ?? addLock(t, env, clerk, name);
+    const lock = locks.get(name) ?? makeLock(name);
     locks.set(name, lock);
     return lock;
   };

@@ -75,6 +75,11 @@ export class Changes {
     this.t = t;
   }
 
+  /** The number of changes that have succeeded. */
+  get count(): number {
+    return this.made.size;
+  }
+
   get isQuiet(): boolean {
     return this.busy.size === 0;
   }

@@ -1,11 +1,11 @@
 /** Measures the README's property, and what a failing attempt adds while fast-check shrinks. */
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
-import { ClusterFailed, faultsFor, withCluster } from '../testing/labs.ts';
+import { ClusterFailed, clustersFor, withCluster } from '../testing/labs.ts';
 import { median, cpuNs } from './measure.ts';
 import type { Table } from './table.ts';
 
-const inputs = await fc.sample(fc.tuple(fc.nat(), faultsFor('kvraft'), fc.string()), {
+const inputs = await fc.sample(fc.tuple(clustersFor('kvraft'), fc.string()), {
   seed: 1,
   numRuns: 100,
 });
@@ -13,8 +13,8 @@ const inputs = await fc.sample(fc.tuple(fc.nat(), faultsFor('kvraft'), fc.string
 /** Returns the CPU time of all attempts, in seconds. */
 async function timeAttempts(fails: boolean): Promise<number> {
   const startNs = cpuNs();
-  for (const [seed, faults, value] of inputs) {
-    const attempt = withCluster('kvraft', { seed, faults }, async (cluster) => {
+  for (const [options, value] of inputs) {
+    const attempt = withCluster('kvraft', options, async (cluster) => {
       const client = cluster.client();
       await client.put('k', value, 0);
       cluster.crash(await cluster.leader());
