@@ -23,6 +23,18 @@ test('values that JSON would conflate have different keys', () => {
   expect(new Set(keys).size).toBe(keys.length);
 });
 
+test('dates and values of Temporal are compared by their type and content', () => {
+  const keys = (): string[] =>
+    [
+      ...[new Date(1), new Date(2), new Date(1).toISOString(), new Date(Number.NaN)],
+      ...[new Temporal.Instant(1_000_000n), new Temporal.Instant(1_000_001n)],
+      ...['UTC', 'Europe/London'].map((zone) => new Temporal.ZonedDateTime(0n, zone)),
+      ...[new Temporal.PlainDate(1970, 1, 1), '1970-01-01', new Temporal.Duration(1)],
+    ].map((at) => contentKey({ at }));
+  expect(keys()).toEqual(keys());
+  expect(new Set(keys()).size).toBe(keys().length);
+});
+
 test('values whose content cannot be compared are rejected', () => {
   class Point {
     x = 1;

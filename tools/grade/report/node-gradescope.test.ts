@@ -1,4 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { type GradeRow, unjudged } from '../grade-rows.ts';
 import { gradeOf } from '../score.ts';
 import { gradescopeResults } from './node-gradescope.ts';
@@ -36,4 +38,13 @@ test.each([
   const { tests } = JSON.parse(text) as { tests: { max_score: number; status?: string }[] };
 
   expect(tests.map((one) => [one.max_score, one.status])).toEqual([[0, status]]);
+});
+
+test("the autograder's image installs a Node.js that the package accepts", () => {
+  const versionIn = (file: string, pattern: RegExp): string =>
+    pattern.exec(readFileSync(packageFile(file), 'utf8'))![1]!;
+  const installed = versionIn('examples/course/gradescope/setup.sh', /^version=v([\d.]+)$/m);
+  const oldest = versionIn('package.json', /"node": ">=([\d.]+)"/);
+
+  expect(installed.localeCompare(oldest, 'en', { numeric: true })).toBeGreaterThanOrEqual(0);
 });
