@@ -21,22 +21,22 @@ type checkpoint struct {
 // savedState is everything that survives a crash, except for the service's snapshot. The persister
 // stores that snapshot separately, because a restarted service reads it from there.
 type savedState struct {
-	HardState       raftpb.HardState
-	Snapshot        raftpb.SnapshotMetadata
+	HardState       *raftpb.HardState
+	Snapshot        *raftpb.SnapshotMetadata
 	CheckpointIndex int
-	Entries         []raftpb.Entry
+	Entries         []*raftpb.Entry
 }
 
 // storage is the library's MemoryStorage, with a copy in the persister.
 type storage struct {
 	*etcd.MemoryStorage
 	persister  *tester.Persister
-	members    raftpb.ConfState
+	members    *raftpb.ConfState
 	checkpoint checkpoint
 }
 
 func openStorage(persister *tester.Persister, servers int) *storage {
-	s := &storage{MemoryStorage: etcd.NewMemoryStorage(), persister: persister}
+	s := &storage{MemoryStorage: etcd.NewMemoryStorage(), persister: persister, members: &raftpb.ConfState{}}
 	for id := 1; id <= servers; id++ {
 		s.members.Voters = append(s.members.Voters, uint64(id))
 	}
@@ -45,9 +45,9 @@ func openStorage(persister *tester.Persister, servers int) *storage {
 	}
 	var saved savedState
 	decode(persister.ReadRaftState(), &saved)
-	if saved.Snapshot.Index > 0 {
+	if saved.Snapshot.GetIndex() > 0 {
 		s.checkpoint = checkpoint{saved.CheckpointIndex, persister.ReadSnapshot()}
-		check(s.ApplySnapshot(raftpb.Snapshot{Metadata: saved.Snapshot, Data: encode(s.checkpoint)}))
+		check(s.ApplySnapshot(&raftpb.Snapshot{Metadata: saved.Snapshot, Data: encode(s.checkpoint)}))
 	}
 	check(s.SetHardState(saved.HardState))
 	check(s.Append(saved.Entries))
@@ -55,7 +55,7 @@ func openStorage(persister *tester.Persister, servers int) *storage {
 }
 
 // InitialState reports the fixed members of the cluster, so that the log needs no entries for them.
-func (s *storage) InitialState() (raftpb.HardState, raftpb.ConfState, error) {
+func (s *storage) InitialState() (*raftpb.HardState, *raftpb.ConfState, error) {
 	hardState, _, err := s.MemoryStorage.InitialState()
 	return hardState, s.members, err
 }
@@ -84,7 +84,7 @@ func (s *storage) compact(c checkpoint) {
 	}
 	last := s.commandIndexes()[c.Index-s.checkpoint.Index-1]
 	s.checkpoint = c
-	must(s.CreateSnapshot(last, &s.members, encode(c)))
+	must(s.CreateSnapshot(last, s.members, encode(c)))
 	check(s.Compact(last))
 	s.save()
 }
@@ -100,13 +100,13 @@ func (s *storage) commandIndexes() []uint64 {
 	var indexes []uint64
 	for _, entry := range s.entries() {
 		if isCommand(entry) {
-			indexes = append(indexes, entry.Index)
+			indexes = append(indexes, entry.GetIndex())
 		}
 	}
 	return indexes
 }
 
-func (s *storage) entries() []raftpb.Entry {
+func (s *storage) entries() []*raftpb.Entry {
 	first, last := must(s.FirstIndex()), must(s.LastIndex())
 	if first > last {
 		return nil
@@ -122,7 +122,7 @@ func (s *storage) save() {
 }
 
 // isCommand returns false for the empty entry that a new leader appends.
-func isCommand(entry raftpb.Entry) bool { return len(entry.Data) > 0 }
+func isCommand(entry *raftpb.Entry) bool { return len(entry.Data) > 0 }
 
 func encode(value interface{}) []byte {
 	var buffer bytes.Buffer

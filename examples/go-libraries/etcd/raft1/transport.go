@@ -7,18 +7,18 @@ import (
 
 // Reply holds the library's responses to the message in an RPC.
 type Reply struct {
-	Messages []raftpb.Message
+	Messages []*raftpb.Message
 }
 
 // The library has a single entry point for all messages. The three handlers exist because some of
 // Faultlab's scenarios delay or drop RPCs by the names in the Raft paper.
 
-func (rf *Raft) RequestVote(message *raftpb.Message, reply *Reply)     { rf.receive(*message, reply) }
-func (rf *Raft) AppendEntries(message *raftpb.Message, reply *Reply)   { rf.receive(*message, reply) }
-func (rf *Raft) InstallSnapshot(message *raftpb.Message, reply *Reply) { rf.receive(*message, reply) }
+func (rf *Raft) RequestVote(message *raftpb.Message, reply *Reply)     { rf.receive(message, reply) }
+func (rf *Raft) AppendEntries(message *raftpb.Message, reply *Reply)   { rf.receive(message, reply) }
+func (rf *Raft) InstallSnapshot(message *raftpb.Message, reply *Reply) { rf.receive(message, reply) }
 
-func methodOf(message raftpb.Message) string {
-	switch message.Type {
+func methodOf(message *raftpb.Message) string {
+	switch message.GetType() {
 	case raftpb.MsgVote, raftpb.MsgPreVote:
 		return "Raft.RequestVote"
 	case raftpb.MsgSnap:
@@ -27,13 +27,13 @@ func methodOf(message raftpb.Message) string {
 	return "Raft.AppendEntries"
 }
 
-func (rf *Raft) receive(request raftpb.Message, reply *Reply) {
+func (rf *Raft) receive(request *raftpb.Message, reply *Reply) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
 	check(rf.node.Step(request))
-	var others []raftpb.Message
+	var others []*raftpb.Message
 	for _, message := range rf.handleReady() {
-		if message.To == request.From && etcd.IsResponseMsg(message.Type) {
+		if message.GetTo() == request.GetFrom() && etcd.IsResponseMsg(message.GetType()) {
 			reply.Messages = append(reply.Messages, message)
 		} else {
 			others = append(others, message)
@@ -42,15 +42,15 @@ func (rf *Raft) receive(request raftpb.Message, reply *Reply) {
 	rf.send(others)
 }
 
-func (rf *Raft) send(messages []raftpb.Message) {
+func (rf *Raft) send(messages []*raftpb.Message) {
 	for _, message := range messages {
 		go rf.call(message)
 	}
 }
 
-func (rf *Raft) call(request raftpb.Message) {
+func (rf *Raft) call(request *raftpb.Message) {
 	var reply Reply
-	ok := rf.peers[request.To-1].Call(methodOf(request), &request, &reply)
+	ok := rf.peers[request.GetTo()-1].Call(methodOf(request), request, &reply)
 
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
@@ -58,16 +58,16 @@ func (rf *Raft) call(request raftpb.Message) {
 		check(rf.node.Step(response))
 	}
 	if !ok {
-		rf.node.ReportUnreachable(request.To)
+		rf.node.ReportUnreachable(request.GetTo())
 	}
-	if request.Type == raftpb.MsgSnap {
+	if request.GetType() == raftpb.MsgSnap {
 		// Report to the library whether the snapshot arrived. Until then, the leader sends no
 		// entries to this follower.
 		status := etcd.SnapshotFinish
 		if !ok {
 			status = etcd.SnapshotFailure
 		}
-		rf.node.ReportSnapshot(request.To, status)
+		rf.node.ReportSnapshot(request.GetTo(), status)
 	}
 	rf.send(rf.handleReady())
 }
