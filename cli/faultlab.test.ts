@@ -34,7 +34,7 @@ test.each([
   const setVersion = "Object.defineProperty(process.versions, 'node', { value: '24.11.0' })";
   const words = [`--import=data:text/javascript,${setVersion}`, join(import.meta.dirname, file)];
   const stderr = expect.stringContaining(
-    'Node.js 24.11.0 is too old. Install Node.js 26 or newer.',
+    'Node.js 24.11.0 is too old. Install Node.js 26.1 or newer.',
   );
 
   expect(spawnSync(process.execPath, words, { encoding: 'utf8' })).toMatchObject({

@@ -70,7 +70,6 @@ jobs:
           node-version: 26
           cache: npm
       - run: npm ci --no-audit --no-fund
-      - run: .ci/peers npm 4
       - run: .ci/peers npm 5
 
   install:

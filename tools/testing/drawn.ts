@@ -1,5 +1,4 @@
 import * as fc from 'fast-check';
-import { toShrinks, type Shrinks } from './fast-check-versions.ts';
 
 /** A fast-check arbitrary that always generates one given value, and shrinks to simpler ones. */
 class Drawn<T> extends fc.Arbitrary<T> {
@@ -24,14 +23,12 @@ class Drawn<T> extends fc.Arbitrary<T> {
    * Yields the candidates for shrinking. `context` is the current value's index in `simpler`, and
    * only the values before that index are tried.
    */
-  shrink(_value: T, context: unknown): Shrinks<T> {
+  shrink(_value: T, context: unknown): IteratorObject<fc.Value<T>> {
     const before = typeof context === 'number' ? context : this.simpler.length;
-    return toShrinks(
-      this.simpler
-        .slice(0, before)
-        .map((other, i) => new fc.Value(other, i))
-        .values(),
-    );
+    return this.simpler
+      .slice(0, before)
+      .map((other, i) => new fc.Value(other, i))
+      .values();
   }
 }
 

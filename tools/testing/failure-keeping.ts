@@ -2,7 +2,6 @@
 import * as fc from 'fast-check';
 import type { Plan } from '../../framework/definitions/define/plan.ts';
 import { acceptCandidate, addCandidate, startFamily } from './failure-family.ts';
-import { toShrinks, type Shrinks } from './fast-check-versions.ts';
 
 class KeepingFailure extends fc.Arbitrary<Plan> {
   private readonly plans: fc.Arbitrary<Plan>;
@@ -24,9 +23,9 @@ class KeepingFailure extends fc.Arbitrary<Plan> {
 
   // The candidates must not depend on how runs have ended, because fast-check follows a `path`
   // without running them. A candidate with another failure is skipped when it runs instead.
-  shrink(plan: Plan, context: unknown): Shrinks<Plan> {
+  shrink(plan: Plan, context: unknown): IteratorObject<fc.Value<Plan>> {
     acceptCandidate(plan);
-    return toShrinks(candidates(plan, this.plans.shrink(plan, context)));
+    return candidates(plan, this.plans.shrink(plan, context));
   }
 }
 

@@ -56,7 +56,7 @@ export class TestCall {
     this.isConcurrent = isConcurrent(task);
     this.timeoutMs = task?.timeout || Infinity;
     this.timesOutAtMs = task === undefined ? Infinity : realTimeMs() + timeLeftMs(task);
-    // In Vitest 4, the retry of a test that has timed out starts with an aborted signal.
+    // The signal of a test that has timed out stays aborted in its `afterEach` hooks.
     this.testSignal = testSignal?.aborted === true ? undefined : testSignal;
     this.ownSignal = signal === testSignal ? undefined : signal;
   }

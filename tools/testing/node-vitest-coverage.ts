@@ -114,12 +114,10 @@ async function coverageOf(
   return { scriptId: '0', url: pathToFileURL(file).href + query, functions };
 }
 
-/** Vitest 4 appends a source map to the code as a data URL. Vitest 5 sends or appends its JSON. */
+/** Returns a module's code, and its source map, which Vitest either sends or appends. */
 function textOf({ code: sent, tmp, sourceMap }: FetchedModule): { code: string; map: string } {
   const code = sent ?? (tmp === undefined ? '' : readFileSync(tmp, 'utf8'));
-  const comment = /^\/\/# (?:sourceMappingURL=data:.*base64,(.+)|vitestSourceMap=(.+))$/gm;
-  const [, base64 = '', json] = [...code.matchAll(comment)].at(-1) ?? [];
-  const map = sourceMap ?? json ?? Buffer.from(base64, 'base64').toString();
-  if (map === '') throw new Error('Vitest has not provided its source map');
+  const map = sourceMap ?? /\n\/\/# vitestSourceMap=(.+)$/.exec(code)?.[1];
+  if (map === undefined) throw new Error('Vitest has not provided its source map');
   return { code, map };
 }

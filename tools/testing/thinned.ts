@@ -1,5 +1,4 @@
 import * as fc from 'fast-check';
-import { toShrinks, type Shrinks } from './fast-check-versions.ts';
 
 /**
  * The number of consecutive items that the next shrinking attempt removes. Removing more at once
@@ -25,8 +24,8 @@ class Thinned<T> extends fc.Arbitrary<readonly T[]> {
     return value === this.items;
   }
 
-  shrink(value: readonly T[], context: unknown): Shrinks<readonly T[]> {
-    return toShrinks(smaller(value, typeof context === 'number' ? context : value.length));
+  shrink(value: readonly T[], context: unknown): IteratorObject<fc.Value<readonly T[]>> {
+    return smaller(value, typeof context === 'number' ? context : value.length);
   }
 }
 

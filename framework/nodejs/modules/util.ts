@@ -31,8 +31,8 @@ export const util: object = simulateModule(
       return options?.validateStream === false ? styled : text;
     },
     getCallSites,
-    debounce,
-    throttle,
+    // Early releases of Node.js 26 lack these.
+    ...('throttle' in host && { debounce, throttle }),
   },
   PURE,
 );
