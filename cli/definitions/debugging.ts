@@ -32,7 +32,7 @@ export function addReplay(root: Command): void {
     .argument('[run]', LAST_RUN)
     .option('--seed <seed>', SEED)
     .option('--from <ms>', 'hide the events before this simulated time')
-    .option('--until <ms>', 'hide the events after this time, and print the state of the nodes')
+    .option('--until <ms>', 'hide the events after this time, and print the state and the tasks')
     .option(
       '--node <id>',
       'show only the events and the state of this node; if repeated, show those of these nodes ' +

@@ -166,7 +166,7 @@ test('a handler whose promise never settles is shown', async () => {
   );
   const { out } = await run(['run', file, '--seed', '1'], { cwd });
 
-  expect(out).toMatch(/add was called at .* has not returned:\n +at pending\.ts:6 in add/);
+  expect(out).toMatch(/: add pending\.ts:6\n +waits for a promise .* nothing can wake it/);
 });
 
 test("a literal's field is not shown as the variable of the same name", async () => {

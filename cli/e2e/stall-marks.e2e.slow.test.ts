@@ -47,6 +47,6 @@ test('a request that has only just arrived is not listed as stuck', async () => 
   const change: Change = ['if (value === this.ticket) return;', ''];
   const out = await reportOf('lock/one-client-unreliable --seed 6', 'kv-async.ts', change);
 
-  expect(out).toMatch(/On c0, acquire was called at .* has not returned/);
+  expect(out).toMatch(/Polling: c0 in acquire \S+:\d+/);
   expect(out).not.toContain('On server');
 });

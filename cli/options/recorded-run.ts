@@ -17,15 +17,18 @@ export function isRecorded(folder: string): boolean {
 }
 
 /**
- * Reads a saved run from its files, without running anything.
+ * Reads a saved run from its files, without running anything. `gap` is a sentence about a trace
+ * that lacks the loop of a hang.
  * @throws FileError
  */
-export function recordedRun(folder: string): ComparedRun {
+export function recordedRun(folder: string): ComparedRun & { readonly gap: string | undefined } {
   const [resultFile, planFile] = ['result.json', 'plan.json'].map((name) => join(folder, name)) as [
     string,
     string,
   ];
-  const result = parseJson(readText(resultFile), resultFile) as RunResult;
+  const result = parseJson(readText(resultFile), resultFile) as RunResult & {
+    lastTracedEvent?: number;
+  };
   const plan = parsePlan(readText(planFile), planFile);
   const { header, records } = parseTrace(readText(traceOf(folder)), traceOf(folder));
   if (result.digest === undefined || header.seed !== plan.seed) {
@@ -36,7 +39,11 @@ export function recordedRun(folder: string): ComparedRun {
   }
   const trace = new Trace(header.level);
   for (const record of upgradedTrace(records, 'simulator')) trace.record(record);
-  return { name: 'saved run', plan, result, trace, history: historyOf(folder) };
+  const { lastTracedEvent: last } = result;
+  const gap = last
+    ? `The saved trace ends at event ${last}, after which the run repeats itself.`
+    : undefined;
+  return { name: 'saved run', plan, result, trace, history: historyOf(folder), gap };
 }
 
 function traceOf(folder: string): string {

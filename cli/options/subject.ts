@@ -48,13 +48,17 @@ export interface Subject {
   readonly expected?: ExpectedFailure | undefined;
 }
 
-type StoredResult = RunResult & RunOrigin & { readonly planHash: string };
+type StoredResult = RunResult &
+  RunOrigin &
+  Pick<Recording, 'lastTracedEvent'> & { readonly planHash: string };
 
 /** The digest of a saved run, and the version and code that produced it. */
 export interface Recording {
   /** Empty if the run hung, or if only the result of the run before shrinking was saved. */
   readonly digest: string;
   readonly outcome: FailureIdentity & Partial<RunResult>;
+  /** See {@link JobReport.lastEvent}. */
+  readonly lastTracedEvent?: number | undefined;
   readonly build: RunOrigin['build'];
   readonly faultlab: string;
   readonly codeHash: string | undefined;
@@ -164,6 +168,7 @@ function recordingOf(
   return {
     digest: isShrunk ? '' : digest,
     outcome: result as RunResult,
+    lastTracedEvent: result.lastTracedEvent,
     build: result.build,
     faultlab: plan.faultlab,
     codeHash: plan.code?.hash,

@@ -5,6 +5,7 @@ import { FailureNumbers, isSameFailure } from '../../framework/definitions/judge
 import { isAsExpected } from '../../framework/definitions/judge/result.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import { shrinkPlan, type ShrinkProgress } from '../../framework/harness/shrink/shrink-plan.ts';
+import { hangLoopMs, isLongHang } from '../../framework/harness/shrink/hang-loop.ts';
 import { trialRunOf, type RunPlan } from '../../framework/harness/shrink/trial-run.ts';
 import { storedCheckName } from '../../framework/definitions/define/stored-check-names.ts';
 import { realTimeMs } from '../../framework/loader/workers/node-thread-time.ts';
@@ -14,6 +15,7 @@ import { isAbandoned } from './node-repeat.ts';
 import { printNow, type InCall } from './node-test-runner.ts';
 import type { CodeUnderTest } from './node-code-under-test.ts';
 import { runInTest } from './node-run-plan.ts';
+import { tracedRunOf } from './node-timeline.ts';
 
 /** The maximum number of failures that are shrunk and reported. */
 const MAX_FAILURES = 5;
@@ -23,13 +25,6 @@ const SHRINK_EVENTS = 10_000_000;
 
 /** The same limit for a run that never finishes, because no smaller plan makes that run shorter. */
 const ENDLESS_SHRINK_EVENTS = 400_000;
-
-/**
- * A trial of such a run ends this many times sooner than the run itself, counted from its last
- * fault. With the default limit of 600 s, that leaves 20 s to recover. A plan that is only slow
- * cannot become the result, because the smallest plan is repeated with the full limit.
- */
-const ENDLESS_SPEEDUP = 30;
 
 /** The interval between two lines of progress, in ms. */
 const PROGRESS_MS = 2000;
@@ -93,26 +88,35 @@ export class DistinctFailures {
     if (signature === undefined || check === 'leak' || this.mustEnd()) return failed;
     const code = { ...this.code, repeat: false };
     const isEndless = check === storedCheckName('the run finishes');
-    const tried = isEndless ? withShorterLimit(scenario, failed) : scenario;
+    const traced = isLongHang(result) ? await tracedRunOf(scenario, failed, code) : undefined;
+    const loopMs = hangLoopMs(traced);
     let eventsLeft = isEndless ? ENDLESS_SHRINK_EVENTS : SHRINK_EVENTS;
     let trial = failed;
     const run: RunPlan = async (candidate, { isReference = false, ...how }) => {
       const chosen = isReference ? { ...code, implementation: ours } : code;
-      trial = await runInTest(tried, candidate, chosen, how);
+      trial = await runInTest(scenario, candidate, chosen, how);
       eventsLeft -= trial.result.events;
       return trialRunOf(trial);
     };
     const metOther = (): void => {
-      if (tried === scenario && !isAsExpected(trial.result)) this.add(trial);
+      if (loopMs === undefined && !isAsExpected(trial.result)) this.add(trial);
     };
     const { sizes = [], lighterParams } = scenario;
-    const failure = { plan, failed: trialRunOf(failed), run, sizes, lighterParams, metOther };
+    const failure = {
+      plan,
+      failed: trialRunOf(failed),
+      run,
+      sizes,
+      lighterParams,
+      metOther,
+      loopMs,
+    };
     const isStopped = (): boolean => this.mustEnd();
-    const isExhausted = (): boolean => eventsLeft < result.events;
+    const isExhausted = (): boolean => eventsLeft < trial.result.events;
     const shrunk = await shrinkPlan(failure, { isStopped, isExhausted, seen: this.progress() });
     this.isCutShort ||= !shrunk.isMinimal && isExhausted();
     const smallest = shrunk.runs === 1 ? failed : await runInTest(scenario, shrunk.plan, code);
-    // The plan may pass with the full time limit, or if the code has state outside the simulation.
+    // The plan may pass if the code has state outside the simulation.
     return isSameFailure(smallest.result, result) ? smallest : failed;
   }
 
@@ -135,14 +139,4 @@ export class DistinctFailures {
 function isSimpler(run: Run, other: Run): boolean {
   const moreFaults = aimedEntries(run.plan).length - aimedEntries(other.plan).length;
   return (moreFaults || run.result.events - other.result.events) < 0;
-}
-
-/**
- * Lowers the time limit for shrinking a run that has reached it, because every failing candidate
- * runs up to the limit. The new limit still leaves time to recover from the plan's faults.
- */
-function withShorterLimit(scenario: Scenario, { plan, result: { simMs } }: Run): Scenario {
-  const calmMs = Math.max(0, ...plan.faults.map(({ atMs, untilMs = atMs }) => untilMs));
-  const maxSimMs = Math.ceil(calmMs + simMs / ENDLESS_SPEEDUP);
-  return simMs >= scenario.maxSimMs && maxSimMs < simMs ? { ...scenario, maxSimMs } : scenario;
 }

@@ -20,7 +20,7 @@ import {
 import type { Runs } from '../../runs.ts';
 import { print, printJson, warn } from '../../terminal/output.ts';
 import type { View } from '../../terminal/trace-view.ts';
-import { traceToAsk, type QuestionOptions } from './questions.ts';
+import { scopeOf, traceToAsk, type QuestionOptions } from './questions.ts';
 
 /** The number of calls that are shown of each function, by default and with `--all`. */
 const CALLS_MAX = { usual: 5, all: 1000 };
@@ -51,7 +51,7 @@ export async function printCalls(
     throw new UsageError(`--function: the code cannot be shown, because ${recorded}`);
   const recording = recorded.recording!;
   for (const problem of new Set(recording.problems)) warn(`Note: ${problem}.`);
-  const heading = headingOf(name, recording, view.filter);
+  const heading = headingOf(name, recording, view.filter, scopeOf(report));
   const { kept } = recording.calls!;
   if (options.json === true) {
     warn(heading);
@@ -85,6 +85,7 @@ function headingOf(
   name: string,
   { calls, sites, packages = [] }: Recording,
   filter: TraceFilter,
+  scope: string,
 ): string {
   const { kept, selected, total } = calls!;
   if (selected > kept.length) {
@@ -95,13 +96,13 @@ function headingOf(
     return `${which} (--node and --until select others):`;
   }
   if (selected > 0) return `${counted(selected, 'call')} of ${name}:`;
-  const elsewhere = `This part of the run has no call of ${name}. The whole run has ${total}.`;
+  const elsewhere = `This part of the run has no call of ${name}. ${scope} has ${total}.`;
   if (total > 0) return withUnitHint(elsewhere, filter);
   const names = new Set(sites.flatMap((site) => functionNameAt(site) ?? []));
   const exists = names.delete(name);
   const similar =
     names.size === 0 ? '' : `; similar names: ${nearest(name, [...names]).join(', ')}`;
-  if (exists) return `${name} never ran on a node in this run${similar}.`;
+  if (exists) return `${scope} has no call of ${name} on a node${similar}.`;
   const more = packages.length === 0 ? '' : ' For a function of a package, add --package NAME.';
   throw new UsageError(`--function: the recorded code has no function "${name}"${similar}.${more}`);
 }

@@ -75,7 +75,8 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     const shrunk = isShrunk ? smallest : { ...smallest, plan, after: smallest.before };
     // A fresh worker shows whether the failure depends on earlier runs.
     const from = { plan: shrunk.plan, file: join(ownFolder(target, plan), 'plan.json') };
-    const report = await Runs.runOnce(found.scenario, found.choices, { from, isTraced: true });
+    const job = { from, isTraced: true, omitsLoop: true };
+    const report = await Runs.runOnce(found.scenario, found.choices, job);
     const folder = writeRun(target, report);
     if (folder !== undefined) writeOriginalPlan(folder, plan);
     if (failureKey(report.result) !== failureKey(first.result))

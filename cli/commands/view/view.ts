@@ -342,7 +342,7 @@ function driftedPage(
       remarks: [`This is a new run with the current code: ${drift}.`],
     });
   }
-  const { result, trace, history } = recordedRun(folder);
+  const { result, trace, history, gap } = recordedRun(folder);
   warn(`${drift}. Showing the saved run.`);
   const remark =
     `This is the saved run, because a new run differs: ${drift}. Logs, tables, source code ` +
@@ -350,7 +350,7 @@ function driftedPage(
   // The page offers no plan, because that would give the new run.
   const saved = { result, plan: undefined, history, trace: trace.toColumns(), spans: [] };
   const shown = { ...report, ...saved, picture: undefined, recording: undefined };
-  return pageOf(shown, options, { remarks: [remark] });
+  return pageOf(shown, options, { remarks: [remark, gap ?? []].flat() });
 }
 
 /** Returns the path of a page that the user has not named. It is always in `.faultlab/`. */

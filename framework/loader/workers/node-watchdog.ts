@@ -20,6 +20,8 @@ const SEED_INDEX = 6;
 const STEP = 7;
 /** The number of the call of a `step` that has taken as long as a hang. The reader writes it. */
 const HUNG_STEP = 8;
+/** The reader sets this to 1 to ask for a new status of the run. */
+const WANTS_STATUS = 9;
 /**
  * The number of 32-bit integers at the start of the shared memory. It is even, so that the 64-bit
  * time that follows them is aligned.
@@ -28,6 +30,8 @@ const INTS = 10;
 const NAME_BYTES = 1024;
 const TIME_OFFSET = INTS * 4;
 const NAME_OFFSET = TIME_OFFSET + 8;
+const STATUS_OFFSET = NAME_OFFSET + NAME_BYTES;
+const STATUS_BYTES = 512;
 
 /** Maximum number of cached node names, because the code under test may create any number. */
 const MAX_CACHED_NAMES = 4096;
@@ -45,7 +49,7 @@ const SEPARATOR = '\0';
 const CHECKS_FACTOR = 6;
 
 export function watchdogMemory(): SharedArrayBuffer {
-  return new SharedArrayBuffer(NAME_OFFSET + NAME_BYTES);
+  return new SharedArrayBuffer(STATUS_OFFSET + STATUS_BYTES);
 }
 
 /** The shared integers of each watchdog that follows this thread. */
@@ -71,11 +75,16 @@ export class WatchdogWriter {
   /** Caches encoded node names, because encoding one takes longer than an event. */
   private readonly encoded = new Map<string, Uint8Array>();
   private lastNode = '';
+  private readonly status: Uint8Array;
+  /** Describes the run that is being simulated, if there is one. */
+  private statusOfRun: (() => string) | undefined;
 
   constructor(memory: SharedArrayBuffer) {
     this.ints = new Int32Array(memory, 0, INTS);
     this.time = new Float64Array(memory, TIME_OFFSET, 1);
     this.name = new Uint8Array(memory, NAME_OFFSET, NAME_BYTES);
+    this.status = new Uint8Array(memory, STATUS_OFFSET);
+    this.monitor.onRun = (status) => (this.statusOfRun = status);
     this.ints[THREAD] = systemThreadId();
     watchers.push(this.ints);
     onUserStep((call) => (this.ints[STEP] = call));
@@ -92,10 +101,12 @@ export class WatchdogWriter {
     if (owner.id !== this.lastNode) this.rename(owner.id);
     this.ints[ENTRIES] = (this.ints[ENTRIES] as number) + 1;
     this.ints[TIMEOUT_FACTOR] = 1;
+    if (this.ints[WANTS_STATUS] === 1) this.writeStatus();
   };
 
   /** Records that the checks, or one of them, have started. A hard history needs more time. */
   readonly judging = (check?: string, stall?: KnownFailure): void => {
+    this.statusOfRun = undefined;
     const texts = ['the checks', check, ...(stall ? [stall.check, stall.message] : [])];
     this.monitor({ id: texts.join(SEPARATOR), incarnation: 0 }, this.time[0] as number, 0);
     this.ints[TIMEOUT_FACTOR] = CHECKS_FACTOR;
@@ -110,7 +121,14 @@ export class WatchdogWriter {
   /** Records that no code under test is running. */
   readonly idle = (): void => {
     this.ints[TIMEOUT_FACTOR] = 0;
+    this.statusOfRun = undefined;
   };
+
+  private writeStatus(): void {
+    this.ints[WANTS_STATUS] = 0;
+    const bytes = new TextEncoder().encode(this.statusOfRun?.() ?? '');
+    this.status.fill(0).set(bytes.subarray(0, STATUS_BYTES));
+  }
 
   private rename(id: string): void {
     this.lastNode = id;
@@ -133,6 +151,7 @@ export class WatchdogReader {
   private readonly ints: Int32Array;
   private readonly time: Float64Array;
   private readonly name: Uint8Array;
+  private readonly statusBytes: Uint8Array;
   private entries = -1;
   private since = 0;
   private step = { call: 0, since: 0 };
@@ -141,6 +160,12 @@ export class WatchdogReader {
     this.ints = new Int32Array(memory, 0, INTS);
     this.time = new Float64Array(memory, TIME_OFFSET, 1);
     this.name = new Uint8Array(memory, NAME_OFFSET, NAME_BYTES);
+    this.statusBytes = new Uint8Array(memory, STATUS_OFFSET);
+  }
+
+  /** The run's limit and waiting clients, as of the previous {@link heldMs}. May be empty. */
+  get status(): string {
+    return new TextDecoder().decode(this.statusBytes.slice()).split('\0')[0]!;
   }
 
   /** The operating system's ID of the worker thread, or 0 if it is unknown. */
@@ -172,6 +197,7 @@ export class WatchdogReader {
    * @param ranMs the worker's CPU time since {@link start}
    */
   heldMs(ranMs: number): number {
+    this.ints[WANTS_STATUS] = 1;
     const entries = this.ints[ENTRIES] as number;
     if (entries !== this.entries) {
       this.entries = entries;

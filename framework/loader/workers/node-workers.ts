@@ -28,6 +28,8 @@ export type WorkerCount = number | 'auto';
 export interface RunProgress extends LastSeen {
   /** The time that an experiment asks for, in ms. Undefined if the run has none. */
   readonly plannedMs: number | undefined;
+  /** Names the run's limit and its waiting clients. Empty if they are unknown. */
+  readonly status: string;
 }
 
 export interface WorkersOptions extends Omit<Limits, 'onSlowRun'> {
@@ -356,7 +358,8 @@ export class Workers {
     const overrides = plan?.experiment
       ? overridesOf(plan.experiment)
       : this.current[at]?.spec.overrides;
-    return { ...watchdog.lastSeen(), plannedMs: overrides?.experiment?.timeMs };
+    const plannedMs = overrides?.experiment?.timeMs;
+    return { ...watchdog.lastSeen(), plannedMs, status: watchdog.status };
   }
 
   /** Returns the catalogue and the user's files that these workers have loaded. */

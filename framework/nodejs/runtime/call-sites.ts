@@ -40,10 +40,14 @@ export function runningFile(): string | undefined {
   return undefined;
 }
 
-export function callSites(below?: (...args: never[]) => unknown): NodeJS.CallSite[] {
+/** Returns the top frames of the call stack, or those below a function that is on it. */
+export function callSites(
+  below?: (...args: never[]) => unknown,
+  limit: number = below === undefined ? 60 : 1,
+): NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
   Error.prepareStackTrace = (_error, sites) => sites;
-  Error.stackTraceLimit = below === undefined ? 60 : 1;
+  Error.stackTraceLimit = limit;
   const holder = { stack: [] as NodeJS.CallSite[] };
   Error.captureStackTrace(holder, below);
   const { stack } = holder;

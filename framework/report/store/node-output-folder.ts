@@ -149,6 +149,7 @@ function writeRunFiles(folder: string, plan: Plan, report: JobReport, maxTraceMb
     ...result,
     ...runOrigin(plan),
     planHash: planHash(withTags(plan)),
+    lastTracedEvent: report.lastEvent,
     look: `npx faultlab view ${quoted(folder)}`,
   };
   const writeResult = (traceOmitted?: string): void =>

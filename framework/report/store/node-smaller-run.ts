@@ -48,7 +48,8 @@ export async function smallerRun(
       ? undefined
       : plan && new ShrinkingFile(plan, result, runs.info.codeHash, cpu.maxMs);
   const trace = async (shrunk: Shrunk, identity?: string): Promise<SmallerRun | undefined> => {
-    const job: Job = { from: { plan: shrunk.plan }, isTraced: true, tracesConsole: true };
+    const from = { plan: shrunk.plan };
+    const job: Job = { from, isTraced: true, tracesConsole: true, omitsLoop: true };
     const report = (await runs.run(job)) ?? (await runAfterInterrupt?.(job));
     // Code that depends on earlier runs may now fail in another way. Its original run still stands.
     if (report?.plan === undefined || failureKey(report.result) !== failureKey(result))

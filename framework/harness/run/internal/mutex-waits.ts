@@ -32,6 +32,11 @@ export function stuckMutexes(world: World, isIdle: boolean): BlockedMutex[] {
     .filter(({ holder, waiters }) => Math.max(holder.sinceUs, waiters[0]!.sinceUs) <= latestUs);
 }
 
+/** Returns the time at which a task has last taken a mutex or started to wait for it, in µs. */
+export function lastCallUs({ holder, waiters }: BlockedMutex): number {
+  return Math.max(holder.sinceUs, waiters.at(-1)!.sinceUs);
+}
+
 /**
  * Adds a description of the stuck mutexes to a finding, without changing its failure signature.
  * @param mutexes the stuck mutexes, from a run that recorded the stack of each `lock` call

@@ -16,6 +16,8 @@ export interface TrialOptions {
    * with fewer outages, and one that shows that the failure needs no fault at all.
    */
   readonly maxEvents: number;
+  /** The time at which a trial of a hang ends as unfinished, in ms. Default: the run's limit. */
+  readonly hangMs?: number | undefined;
   /** Maximum total number of runs. */
   readonly maxRuns: number;
   /** The number of events that all runs together may cost. Default: no limit. */
@@ -138,7 +140,7 @@ export class Trials {
   /** Returns the fate of every message in a plan's run, or undefined if no runs are left. */
   async fatesOf(plan: Plan): Promise<readonly MessageOverride[] | undefined> {
     if (!this.mayRun()) return undefined;
-    const fates = (await this.run(plan, { recordFates: true }))?.fates;
+    const fates = (await this.run(plan, { recordFates: true, maxMs: this.options.hangMs }))?.fates;
     this.tolerance?.allowFates(plan, fates ?? []);
     return fates;
   }
@@ -179,14 +181,17 @@ export class Trials {
     let maxEvents = Math.min(limit, this.eventLimit(mayGrow));
     let maxMs = this.timeLimitMs();
     const stopsAt = this.endsEarly ? failureKey(originalRun) : undefined;
-    let found = await this.run(plan, { stopsAt, maxEvents: maxEvents + 1, maxMs });
+    const { hangMs = Infinity } = this.options;
+    const attempt = (): ReturnType<RunPlan> =>
+      this.run(plan, { stopsAt, maxEvents: maxEvents + 1, maxMs: Math.min(maxMs, hangMs) });
+    let found = await attempt();
     const grown = Math.min(limit, this.grownLimit());
     const isBusier =
       outages < this.outages && grown > maxEvents && this.isCutEarly(found, maxEvents);
     if (isBusier) {
       maxEvents = grown;
       maxMs = Math.min(maxMs, Math.ceil(OUTAGE_GROWTH.time * this.shortest.simMs!) + 1);
-      found = await this.run(plan, { stopsAt, maxEvents: maxEvents + 1, maxMs });
+      found = await attempt();
     }
     if (found === undefined) return undefined;
     if (!isSameFailure(found, originalRun)) {

@@ -63,6 +63,7 @@ export async function loadReferenceSource(
   const code = userCodeOf(compiled, pack.file!, sourcesBeside(resolve(root, 'bundle.js')));
   return {
     mapStack: code.mapStack,
+    files: bundle.recordedFiles,
     lowerLayer: unchangedLowerLayer(pack, bugPack),
     evaluate() {
       const exported = Object.values(code.evaluate()) as Pack[];

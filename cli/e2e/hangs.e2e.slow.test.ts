@@ -1,0 +1,115 @@
+/** Tests the report of a hang, and the questions about it. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { run } from '../testing/built-command.ts';
+import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
+
+const cwd = scratchFolder('faultlab-hangs-');
+
+const FILES = {
+  'vote.scenario.ts': `import { defineScenario } from 'faultlab';
+async function elect(env) {
+  await env.sleep(100);
+  await new Promise(() => {});
+}
+export default defineScenario({
+  name: 'vote',
+  description: 'the server becomes ready',
+  maxSimMs: 70_000,
+  setup(t) {
+    t.addNode('s0', (env) => {
+      env.spawn('elector', () => elect(env));
+      env.serve({ ask: () => false });
+    });
+    t.addClient('c0', async (env) => {
+      while ((await env.call('s0', 'ask', null)) !== true) await env.sleep(5);
+    });
+  },
+});`,
+  'server.mjs': `import { EventEmitter, once } from 'node:events';
+import { createServer } from 'node:http';
+const jobs = new EventEmitter();
+async function finish(id) {
+  jobs.emit('done', id);
+  await once(jobs, 'done');
+}
+createServer(async (request, response) => {
+  await finish(request.url);
+  response.end('ok');
+}).listen(3000);
+for (;;) await new Promise((resolve) => setTimeout(resolve, 100));`,
+  'jobs.scenario.ts': `import { defineScenario } from 'faultlab';
+import { nodeProgram } from 'faultlab/nodejs';
+export default defineScenario({
+  name: 'jobs',
+  description: 'a job finishes',
+  maxSimMs: 2000,
+  setup(t) {
+    t.addNode('shop', nodeProgram('./server.mjs'));
+    t.addClient('c0', async (env) => {
+      await env.sleep(500);
+      await fetch('http://shop:3000/a');
+    });
+  },
+});`,
+};
+
+beforeAll(() => {
+  for (const [name, text] of Object.entries(FILES)) writeFileSync(path.join(cwd, name), text);
+});
+
+test('the report names the waiting lines of a Node.js program and of its client', async () => {
+  const { code, out } = await run('run jobs.scenario.ts', { cwd });
+
+  expect(code).toBe(1);
+  expect(out).toMatch(
+    /shop: server\.mjs:9 > finish server\.mjs:6\n +waits for once\(\) since 0\.5/,
+  );
+  expect(out).toMatch(/c0: jobs\.scenario\.ts:11\n +waits for fetch\(\) since 0\.500 s\n/);
+  expect(out).toContain('Polling: shop in server.mjs:12');
+});
+
+describe('a long hang', () => {
+  const saved = '.faultlab/vote/1';
+  let report = '';
+  beforeAll(async () => {
+    report = (await run('run vote.scenario.ts', { cwd })).out;
+  });
+
+  test('has a report of its start, which names the waiting line once', () => {
+    expect(report).toMatch(/after 70000 ms of virtual time; c0 is still waiting/);
+    expect(report).toMatch(/The run is shown up to 2\.1\d+ s/);
+    expect(report).toMatch(/elect vote\.scenario\.ts:4\n.*since 0\.100 s, and nothing can wake it/);
+    expect(report.match(/vote\.scenario\.ts:4\b/g)).toHaveLength(1);
+  });
+
+  test('is saved with the result of the whole run, and compares equal to a new run', async () => {
+    const result = JSON.parse(readFileSync(path.join(cwd, saved, 'result.json'), 'utf8')) as object;
+    const { out } = await run(`run ${saved} --trace off --json`, { cwd });
+    const { digest, events } = JSON.parse(out) as { digest: string; events: number };
+
+    expect(result).toMatchObject({ digest, events, simMs: 70_000 });
+    expect(await run(`diff ${saved}`, { cwd })).toMatchObject({ code: 0 });
+  });
+
+  test.for([
+    ['50ms', /Tasks at 0\.050 s:\n +s0: elect vote\.scenario\.ts:3\n +waits for a timer of 100 ms/],
+    ['9s', /Tasks at 9\.000 s:\n +s0: elect vote\.scenario\.ts:4\n.*\n\n/],
+  ] as const)('shows the tasks of a node at %s', async ([time, tasks]) => {
+    const { code, out } = await run(`replay ${saved} --node s0 --until ${time}`, { cwd });
+
+    expect(code).toBe(1);
+    expect(out).toMatch(tasks);
+  });
+
+  test('answers a question about its loop only if that names a later time', async () => {
+    const early = await run(`replay ${saved} --grep ask`, { cwd });
+    const late = await run(`replay ${saved} --grep ask --from 60s`, { cwd });
+
+    expect(early.err).toMatch(/shown up to 2\.1\d+ s.*add --until/);
+    expect(early.out).toMatch(/times until 2\.\d+/);
+    expect(late.err).toBe('');
+    expect(late.out).toMatch(/times until (69|70)\.\d+/);
+  });
+});
