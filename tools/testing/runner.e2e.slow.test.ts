@@ -135,7 +135,7 @@ test('a failed property reports one run, which the command replays without the t
       import * as fc from 'fast-check';
       import { withCluster } from 'faultlab/testing/labs';
       import { expect, test } from 'vitest';
-      test('short', () => fc.assert(fc.asyncProperty(fc.nat(), fc.nat(), (seed, n) =>
+      test('short', () => fc.assert(fc.property(fc.nat(), fc.nat(), (seed, n) =>
         withCluster('kv', { seed }, async (cluster) => {
           await cluster.client().put('k', String(n), 0);
           await expect(cluster.client().get('k')).resolves.toHaveProperty('value.length', 1);
@@ -164,7 +164,7 @@ test('a run may be abandoned but not forgotten, and false gets a report', async 
       import * as fc from 'fast-check';
       import { withCluster } from 'faultlab/testing/labs';
       import { test } from 'vitest';
-      const check = (body) => fc.assert(fc.asyncProperty(fc.nat(), (n) =>
+      const check = (body) => fc.assert(fc.property(fc.nat(), (n) =>
         withCluster('kv', {}, (cluster) => body(cluster, n))), { seed: 1 });
       test('false', () => check(async (cluster, n) => {
         cluster.cut('server', cluster.client().id);
@@ -294,4 +294,31 @@ test('tests get their own code and their own saved runs, and do not wait for a n
   expect(node(folder, '--conditions=development', 'plain.js')).toMatch(refusal);
   expect(fs.readdirSync(join(folder, '.faultlab/same'))).toHaveLength(2);
   expect(text).toMatch(/✓.*pending/);
+});
+
+test('a run of runScenario may be abandoned but not forgotten', () => {
+  const folder = project({
+    'a.test.js': `
+      import * as fc from 'fast-check';
+      import { defineScenario } from 'faultlab';
+      import { runScenario } from 'faultlab/testing';
+      import { test } from 'vitest';
+      const scenario = defineScenario({
+        name: 'waits', description: 'waits', setup() {},
+        async run(t) { await t.sleep(1); t.expect('it ends', true); },
+      });
+      const run = (seed) => runScenario(scenario, seed);
+      test('abandoned', async () => {
+        await run(1);
+        await Promise.race([run(2), Promise.resolve()]);
+      });
+      test('ignored', async () => {
+        await run(1);
+        void run(2);
+      });
+      test('forgotten', () => void fc.assert(fc.property(fc.nat(), (n) => run(n).then(Boolean))));`,
+  });
+  const text = node(folder, VITEST, 'run', '--reporter', 'verbose');
+
+  expect(text).toMatch(/✓.*abandoned[^]*×.*ignored[^]*×.*forgotten/);
 });
