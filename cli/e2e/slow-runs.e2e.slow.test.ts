@@ -54,7 +54,10 @@ test('a slow run prints its progress', async () => {
   const { child, done } = start('run raft/quiet --seed 7 --impl busy.js', { cwd, env });
   try {
     const [line] = await Promise.race([once(child.stderr!, 'data'), done.then(({ out }) => [out])]);
-    expect(line).toMatch(/^running: seed 7 is at 0\.\d s of virtual time \(event \d+ on \w+\)\n/);
+    expect(line).toMatch(
+      /^running: seed 7 is at 0\.\d s of virtual time, limit \d+ s \(--timeout /,
+    );
+    expect(line).toMatch(/; c0 is still waiting \(event \d+ on \w+\)\n/);
   } finally {
     child.kill();
     await done;
