@@ -571,7 +571,9 @@ test('a late stall names the handler, and suggests an event since its start', as
   const { out } = await run(`run kv --impl ${file} --loss 0 --rate 100 --time 60s`, { cwd });
   const [, event] = /--event (\d+)/.exec(out)!;
 
-  expect(out).toMatch(/On server, get was called at 5\d\.\d+ s .*\n +at late-stall\.ts:53 /);
+  expect(out).toMatch(
+    /server.*: get late-stall\.ts:53\n +waits for .* since 5\d\.\d+ s, and nothing/,
+  );
   expect(out).toMatch(new RegExp(`[56]\\d\\.\\d+ +${event} `));
 });
 

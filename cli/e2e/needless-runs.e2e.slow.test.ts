@@ -91,7 +91,7 @@ test('a rerun reuses a shrunk plan with values that JSON lacks', async () => {
 
 test('a stall is recorded until its loop has repeated, and names all who wait', async () => {
   const { out, runs } = await failing('sweep gate.ts --count 1 --jobs 1 --faults none');
-  const code = out.slice(out.search(/^.* was called at/m));
+  const code = out.slice(out.search(/^ +Tasks at/m), out.search(/^ +time +event/m));
 
   expect(sum(runs, Number)).toBeLessThan(2.5 * runs[0]!);
   expect(new Set(code.match(/\bc\d\b/g)).size).toBe(8);

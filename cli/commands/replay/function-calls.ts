@@ -102,7 +102,7 @@ function headingOf(
   const exists = names.delete(name);
   const similar =
     names.size === 0 ? '' : `; similar names: ${nearest(name, [...names]).join(', ')}`;
-  if (exists) return `${scope} has no call of ${name} on a node${similar}.`;
+  if (exists) return `${name} never ran on a node in ${scope.toLowerCase()}${similar}.`;
   const more = packages.length === 0 ? '' : ' For a function of a package, add --package NAME.';
   throw new UsageError(`--function: the recorded code has no function "${name}"${similar}.${more}`);
 }
