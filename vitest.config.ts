@@ -1,6 +1,7 @@
-import { dirname } from 'node:path/posix';
+import { globSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
-import { escapePath, globSync } from 'tinyglobby';
+import { normalizePath } from 'vite';
 import { configDefaults, defineConfig, mergeConfig } from 'vitest/config';
 import { folders } from './cli/folders.mjs';
 import { hooks, sourcesConfig } from './tools/test-support/sources-config.ts';
@@ -15,8 +16,10 @@ const CORE = '{sim,porcupine-ts,raft,kvsrv,mapreduce,shardkv,scenarios}';
 const GENERATED = [...configDefaults.exclude, '**/.*/**', '**/dist/**', 'dist-*/**'];
 const nestedProjects = globSync('*/**/package.json', {
   cwd: import.meta.dirname,
-  ignore: GENERATED,
-}).map((file) => `${escapePath(dirname(file))}/**`);
+  exclude: (path) => /^(node_modules|dist)$/.test(basename(path)),
+}).map(
+  (file) => `${normalizePath(dirname(file)).replaceAll(/[()[\]{}*?|!+@]/g, String.raw`\$&`)}/**`,
+);
 
 /** The files that are not quick tests. */
 const notQuick = [

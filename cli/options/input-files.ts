@@ -28,7 +28,7 @@ export function inputFiles(patterns: readonly string[]): InputFile[] {
   for (const file of filesLike(patterns, '--input').flatMap(filesAt).toSorted()) {
     const bytes = textBytes(file);
     const realPath = orFileError(file, () => realpathSync.native(file));
-    if (!byRealPath.has(realPath)) byRealPath.set(realPath, { file, bytes });
+    byRealPath.getOrInsert(realPath, { file, bytes });
   }
   checkReads([...byRealPath.keys()]);
   return [...byRealPath.values()];

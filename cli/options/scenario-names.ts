@@ -3,7 +3,7 @@ import { UsageError } from '../../framework/common/usage-error.ts';
 
 /** Returns true if the name matches a pattern in which `*` stands for any characters. */
 export function matchesPattern(name: string, pattern: string): boolean {
-  const parts = pattern.split('*').map((part) => part.replace(/[.+?^${}()|[\]\\]/g, '\\$&'));
+  const parts = pattern.split('*').map((part) => RegExp.escape(part));
   return new RegExp(`^${parts.join('.*')}$`).test(name);
 }
 

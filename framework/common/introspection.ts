@@ -5,7 +5,6 @@ interface TypeTests {
   isMap(value: unknown): value is Map<unknown, unknown>;
   isSet(value: unknown): value is Set<unknown>;
   isPromise(value: unknown): value is Promise<unknown>;
-  isNativeError(value: unknown): value is Error;
   /** Always false in a browser. If a trap changes a recorded run, the run's digest shows that. */
   isProxy(value: unknown): boolean;
 }
@@ -23,7 +22,6 @@ export const types: TypeTests = util?.types ?? {
   isMap: (value) => value instanceof Map,
   isSet: (value) => value instanceof Set,
   isPromise: (value) => value instanceof Promise,
-  isNativeError: (value) => value instanceof Error,
   isProxy: () => false,
 };
 
@@ -44,7 +42,7 @@ export const UNREADABLE: unique symbol = Symbol('unreadable');
 /** Returns the value of a property, or {@link UNREADABLE} if it has a getter or a proxy. */
 export function propertyValue(object: unknown, key: unknown): unknown {
   // Reading an error's stack calls `Error.prepareStackTrace`.
-  if (Object(key) === key || (key === 'stack' && types.isNativeError(object))) return UNREADABLE;
+  if (Object(key) === key || (key === 'stack' && Error.isError(object))) return UNREADABLE;
   for (let at = object; Object(at) === at; at = Object.getPrototypeOf(at)) {
     if (types.isProxy(at)) return UNREADABLE;
     const property = Object.getOwnPropertyDescriptor(at, key as PropertyKey);

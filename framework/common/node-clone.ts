@@ -45,8 +45,7 @@ const updated = new Map<BuildPart, BuildRecord | undefined>();
  */
 export function updateBuild(part: BuildPart): BuildRecord | undefined {
   try {
-    if (!updated.has(part)) updated.set(part, cloneBuild()?.update(part));
-    return updated.get(part);
+    return updated.getOrInsertComputed(part, () => cloneBuild()?.update(part));
   } catch (error) {
     throw new UsageError((error as Error).message);
   }

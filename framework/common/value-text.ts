@@ -313,10 +313,9 @@ class Formatter {
     }
     // An object such as an error or a date keeps its content in no field that could be listed.
     const isInstance = prototype !== Object.prototype && prototype !== null;
-    const isOpaque =
-      this.isRecording || types.isNativeError(object) || Object.keys(object).length === 0;
+    const isOpaque = this.isRecording || Error.isError(object) || Object.keys(object).length === 0;
     if (isInstance && isOpaque) {
-      const message = types.isNativeError(object) ? this.read(object, 'message') : undefined;
+      const message = Error.isError(object) ? this.read(object, 'message') : undefined;
       const content = typeof message === 'string' ? this.text(message, ROOM, 0) : '{…}';
       return this.partial(`${classOf(prototype)} ${content}`);
     }

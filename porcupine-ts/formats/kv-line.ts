@@ -82,7 +82,7 @@ class LineShape {
     let [pattern, places, count] = ['', '', 0];
     for (const [token, colon] of text.matchAll(TOKEN)) {
       const isValue = /["\d]/.test(token) && colon === undefined && !KINDS.includes(token);
-      if (!isValue) pattern += token.replace(/[^\w\s"]/g, '\\$&');
+      if (!isValue) pattern += RegExp.escape(token);
       else if (ERROR.test(token)) pattern += error;
       else pattern += token.startsWith('"') ? TEXT : COUNT;
       places += isValue ? String(++count) : token;

@@ -158,6 +158,6 @@ export class BitcoinObserver {
     const included = new Set(
       chain.flatMap(({ transactions }) => transactions.map(idOfTransaction)),
     );
-    return [...this.accepted].filter((id) => !included.has(id));
+    return [...this.accepted.difference(included)];
   }
 }

@@ -186,7 +186,7 @@ export const bitcoin: Pack = defineSystem({
     t.count('blocks', chain.length);
     const { invalid, idOfBlock } = observer.network;
     const adopted = new Set(observer.chains().flat().map(idOfBlock));
-    t.count('rejected blocks', [...invalid].filter((id) => !adopted.has(id)).length);
+    t.count('rejected blocks', invalid.difference(adopted).size);
     t.count(
       'abandoned blocks',
       countHonest([...observer.network.mined.values()]) - countHonest(chain),

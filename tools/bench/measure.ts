@@ -1,6 +1,6 @@
 /** The timing functions that all benchmarks share. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -121,10 +121,6 @@ export function callInChild<A extends unknown[], R>(
 
 /** Calls `work` with a new temporary folder, and deletes the folder afterwards. */
 export async function withTempFolder<T>(work: (folder: string) => T | Promise<T>): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), 'faultlab-bench-'));
-  try {
-    return await work(folder);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'faultlab-bench-'));
+  return await work(folder.path);
 }

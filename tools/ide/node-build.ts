@@ -29,6 +29,7 @@ import {
 } from './page-data.ts';
 import { renderHandout, stepsOf, withoutCommands } from './handouts.ts';
 import { packs, testsOf } from './packs.ts';
+import { LIBRARIES } from './libraries.ts';
 
 /** The content of each built file, by its path in the page's folder. */
 type Output = Map<string, string | Uint8Array>;
@@ -140,24 +141,20 @@ async function bundle(
 
 /** Returns the files of a project from `init`, and the file that exports each name. */
 async function newProject(template: string): Promise<{ files: Files; exports: Exports }> {
-  const temporary = fs.mkdtempSync(path.join(tmpdir(), 'faultlab-ide-'));
-  const folder = path.join(temporary, 'my-labs');
-  try {
-    execFileSync(process.execPath, [packageFile('cli/faultlab.js'), 'init', template, folder]);
-    const names = fs
-      .readdirSync(folder, { recursive: true, encoding: 'utf8' })
-      .filter(
-        (name) => !name.startsWith('.faultlab') && fs.statSync(path.join(folder, name)).isFile(),
-      )
-      .toSorted();
-    const files = Object.fromEntries(
-      names.map((name) => [name.replaceAll(path.sep, '/'), read(path.join(folder, name))]),
-    );
-    const found = await exportsBelow(folder);
-    return { files, exports: new Map(found.map(({ name, file }) => [name, path.basename(file)])) };
-  } finally {
-    fs.rmSync(temporary, { recursive: true });
-  }
+  using temporary = fs.mkdtempDisposableSync(path.join(tmpdir(), 'faultlab-ide-'));
+  const folder = path.join(temporary.path, 'my-labs');
+  execFileSync(process.execPath, [packageFile('cli/faultlab.js'), 'init', template, folder]);
+  const names = fs
+    .readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter(
+      (name) => !name.startsWith('.faultlab') && fs.statSync(path.join(folder, name)).isFile(),
+    )
+    .toSorted();
+  const files = Object.fromEntries(
+    names.map((name) => [name.replaceAll(path.sep, '/'), read(path.join(folder, name))]),
+  );
+  const found = await exportsBelow(folder);
+  return { files, exports: new Map(found.map(({ name, file }) => [name, path.basename(file)])) };
 }
 
 /** Returns the files of a project for the five labs, and the page's content. */
@@ -266,7 +263,7 @@ function declarations(): Files {
     for (const [, module] of text.matchAll(/(?:from |import\()['"](\.[^'"]*)\.[jt]s['"]/g))
       add(path.posix.join(name, '..', `${module}.d.ts`));
   };
-  add('/lib/lib.es2025.d.ts');
+  for (const name of LIBRARIES) add(`/lib/${name}`);
   for (const module of ['sim', 'raft', 'mapreduce', 'kvsrv', 'shardkv'])
     add(`/faultlab/${module}/public.d.ts`);
   return files;

@@ -34,8 +34,7 @@ const saved = new Map<string, FailureNumbers>();
  */
 export function keepPlan(plan: Plan, result: RunResult, name: string): string {
   const first = runFolder(plan.scenario, `test-${name}`);
-  if (!saved.has(first)) saved.set(first, new FailureNumbers());
-  const index = saved.get(first)!.of(result);
+  const index = saved.getOrInsertComputed(first, () => new FailureNumbers()).of(result);
   const folder = index === 0 ? first : `${first}-failure-${index + 1}`;
   const file = join(folder, 'plan.json');
   const stored = { ...result, ...runOrigin(plan) };

@@ -29,8 +29,7 @@ export async function locateInvariant(
   const { labInvariants = [] } = scenario;
   const invariant = labInvariants.find(({ name }) => name === run.plan.invariant);
   if (invariant === undefined) return undefined;
-  if (!exporters.has(invariant)) exporters.set(invariant, exporterOf(invariant));
-  const found = await exporters.get(invariant);
+  const found = await exporters.getOrInsertComputed(invariant, () => exporterOf(invariant));
   const namesake = found?.all.find(({ name }) => name === invariant.name);
   if (found === undefined || namesake === undefined) return undefined;
   // A test may have built its invariant with a function of that file, but with other arguments.

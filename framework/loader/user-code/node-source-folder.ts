@@ -51,12 +51,10 @@ async function exportsOfFile(file: string): Promise<FileExport[]> {
   if (parsed.size > MAX_PARSED) parsed.clear();
   if (source.length > MAX_PARSED_LENGTH)
     parsed.set(source, Promise.resolve(scannedExports(source)));
-  if (!parsed.has(source))
-    parsed.set(
-      source,
-      import('esbuild').then((esbuild) => declaredExports(source, esbuild)),
-    );
-  return (await parsed.get(source)!).map((one) => ({ ...one, file }));
+  const parsing = parsed.getOrInsertComputed(source, () =>
+    import('esbuild').then((esbuild) => declaredExports(source, esbuild)),
+  );
+  return (await parsing).map((one) => ({ ...one, file }));
 }
 
 /** Returns the exports of a source file, a checkout's labs, or all sources below a folder. */

@@ -47,9 +47,9 @@ export async function loadStatefulLabs(
   const source = [...layers]
     .map(([lab, names]) => `export { ${names.join(', ')} } from './${lab}/index.ts';`)
     .join('\n');
-  if (!loaded.has(source)) loaded.set(source, bundleLabs(source, modules));
+  const bundling = loaded.getOrInsertComputed(source, () => bundleLabs(source, modules));
   try {
-    return { code: await loaded.get(source)!, warnings: [] };
+    return { code: await bundling, warnings: [] };
   } catch (error) {
     // A lab that imports a module of Node.js can be built, but not loaded in this way.
     if (error instanceof UserCodeError) return { warnings: [warning] };

@@ -26,8 +26,7 @@ export function inOwnSources(stack: string): string {
   return stack.replace(/(file:\S+?\.js):(\d+):(\d+)/g, (place, url: string, line, column) => {
     const file = fileOf(url);
     if (file === undefined) return place;
-    if (!maps.has(file)) maps.set(file, mapOf(file));
-    const map = maps.get(file);
+    const map = maps.getOrInsertComputed(file, () => mapOf(file));
     if (map === undefined) return place;
     const at = originalPositionFor(map, { line: Number(line), column: Number(column) - 1 });
     if (at.source === null) return place;

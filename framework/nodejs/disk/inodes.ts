@@ -24,8 +24,7 @@ export class Inodes {
   private readonly generations = new Map<string, number>();
 
   static of(disk: object): Inodes {
-    if (!inodesByDisk.has(disk)) inodesByDisk.set(disk, new Inodes());
-    return inodesByDisk.get(disk)!;
+    return inodesByDisk.getOrInsertComputed(disk, () => new Inodes());
   }
 
   /** Returns the inode of an entry, which the caller may change. */

@@ -118,8 +118,7 @@ export class CompiledBundle {
 
   /** Returns the real path of a file that the bundle names relative to its entry file. */
   private fileOf(name: string): string {
-    if (!this.paths.has(name)) this.paths.set(name, resolve(dirname(this.bundle.entry), name));
-    return this.paths.get(name)!;
+    return this.paths.getOrInsertComputed(name, () => resolve(dirname(this.bundle.entry), name));
   }
 
   /** Evaluates a library for the running node, and returns its exports. */

@@ -61,8 +61,7 @@ const channels = perProcess(() => new Map<string | symbol, Channel>());
 
 function channel(name: string | symbol): Channel {
   const own = channels();
-  if (!own.has(name)) own.set(name, new Channel(name));
-  return own.get(name)!;
+  return own.getOrInsertComputed(name, () => new Channel(name));
 }
 
 const STAGES = ['start', 'end', 'asyncStart', 'asyncEnd', 'error'] as const;

@@ -61,8 +61,7 @@ export class TcpStack implements ConnectionHost {
   }
 
   portOfPath(path: string): number {
-    if (!this.pathPorts.has(path)) this.pathPorts.set(path, -1 - this.pathPorts.size);
-    return this.pathPorts.get(path)!;
+    return this.pathPorts.getOrInsertComputed(path, () => -1 - this.pathPorts.size);
   }
 
   /** Starts the handshake with a port of another node, or of this node. */

@@ -190,8 +190,7 @@ const runs = new WeakMap<NodeRun, RunPatches>();
 watchShared('Buffer', buffer.Buffer, 0);
 
 function patchesOf(run: NodeRun): RunPatches {
-  if (!runs.has(run)) runs.set(run, new RunPatches(run));
-  return runs.get(run)!;
+  return runs.getOrInsertComputed(run, () => new RunPatches(run));
 }
 
 /** Call this when a process starts. It also calls {@link enterProcess}. */

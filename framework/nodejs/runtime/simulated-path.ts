@@ -11,8 +11,7 @@ const known = new Map<string, Map<string, string>>();
 export function simulatedPathOf(file: string): string {
   const root = isSimulating() ? currentProcess().launch?.root : undefined;
   if (root === undefined) return file;
-  if (!known.has(root)) known.set(root, new Map());
-  const paths = known.get(root)!;
+  const paths = known.getOrInsertComputed(root, () => new Map());
   if (!paths.has(file)) {
     const inside = relative(root, file);
     const isOutside = inside.startsWith('..') || isAbsolute(inside);

@@ -60,7 +60,7 @@ function shortenPaths(text: string, root: string, label = basename(resolve(root)
     .map((path) => path.replace(/\/+$/, ''))
     .filter((path) => path !== '' && path !== '.')
     // A long line may have been wrapped at a space in the path.
-    .map((path) => path.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&').replaceAll(' ', '\\s+'));
+    .map((path) => path.split(' ').map(RegExp.escape).join('\\s+'));
   const mention = new RegExp(
     `(?<![^\\s('"])(?:${spellings.join('|')})(?:/([^\\s:#,)'"]*)|(?![^\\s:,)'"]))`,
     'g',

@@ -86,9 +86,9 @@ export class FailureLog {
 
   private tracerFor({ lab }: CourseTest): RunTracer {
     const { tracers, suite, choice } = this;
-    if (!tracers.has(lab))
-      tracers.set(lab, this.tracerOf({ ...suite, module: choice.moduleFor(lab) }));
-    return tracers.get(lab)!;
+    return tracers.getOrInsertComputed(lab, () =>
+      this.tracerOf({ ...suite, module: choice.moduleFor(lab) }),
+    );
   }
 
   /** Names only the switches in the code that a test runs. */

@@ -34,8 +34,10 @@ export class LogExcerpt {
 
   add({ timeUs, node, text }: LogLine): void {
     if (node === 'tester' || timeUs > this.untilUs) return;
-    if (!this.byNode.has(node)) this.byNode.set(node, { before: [], after: [] });
-    const { before, after } = this.byNode.get(node)!;
+    const { before, after } = this.byNode.getOrInsertComputed(node, () => ({
+      before: [],
+      after: [],
+    }));
     if (after.length === NEAR_LINES) return;
     if (before.length === 2 * NEAR_LINES) before.splice(0, NEAR_LINES);
     // The start is copied, because a slice would keep the whole line in memory.

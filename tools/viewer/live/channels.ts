@@ -7,7 +7,6 @@ import {
   type WorkerReply,
   type WorkerRequest,
 } from '../../../framework/report/live/protocol.ts';
-import { fromBase64 } from '../load/gzip.ts';
 
 /** Carries one request at a time to a simulator. */
 export interface Channel {
@@ -101,7 +100,7 @@ export class LocalChannel implements Channel {
         | (Omit<RunReply, 'page'> & { readonly page: string | Uint8Array });
       if (reply.kind !== 'run') return reply;
       const { page } = reply;
-      return { ...reply, page: typeof page === 'string' ? fromBase64(page) : page };
+      return { ...reply, page: typeof page === 'string' ? Uint8Array.fromBase64(page) : page };
     } catch {
       return failure(DISCONNECTED);
     }

@@ -7,7 +7,7 @@ import { takeElementText } from '../app/start.tsx';
 import { HistoryApp } from '../history/history-app.ts';
 import { HistoryData } from '../history/history-data.ts';
 import { HISTORY_PAGE } from '../history/history-page.tsx';
-import { fromBase64, gunzipped } from '../load/gzip.ts';
+import { gunzipped } from '../load/gzip.ts';
 import { EXAMPLES } from './check-examples.ts';
 import { CheckForm } from './check-form.tsx';
 import type { CheckRequest, Judged } from './check-worker.ts';
@@ -73,7 +73,7 @@ function Assumptions({ app }: { readonly app: HistoryApp }): VNode {
 }
 
 async function checkInWorker(worker: string, request: CheckRequest): Promise<Judged> {
-  const code = await gunzipped(fromBase64(worker));
+  const code = await gunzipped(Uint8Array.fromBase64(worker));
   const url = URL.createObjectURL(new Blob([code], { type: 'text/javascript' }));
   const thread = new Worker(url);
   try {

@@ -3,7 +3,7 @@ import {
   scriptId,
   type PlaygroundConfig,
 } from '../../../framework/report/page/playground-config.ts';
-import { fromBase64, gunzipped } from '../load/gzip.ts';
+import { gunzipped } from '../load/gzip.ts';
 
 /** The source code of each worker script that has been downloaded, by the script's name. */
 const delivered = new Map<string, string>();
@@ -17,7 +17,7 @@ export async function loadScript(name: string, { scripts }: PlaygroundConfig): P
   if (url !== undefined) return delivered.get(name) ?? (await download(name, url));
   const base64 = document.getElementById(scriptId(name))?.textContent ?? '';
   if (base64 === '') throw new Error(`this page is incomplete: it lacks the script ${name}`);
-  return new TextDecoder().decode(await gunzipped(fromBase64(base64)));
+  return new TextDecoder().decode(await gunzipped(Uint8Array.fromBase64(base64)));
 }
 
 async function download(name: string, url: string): Promise<string> {

@@ -1,6 +1,6 @@
 import { PageError, PageFile } from '../../../framework/report/page/page-file.ts';
 import { ORIGINAL, type RunAbout } from '../../../framework/report/page/run-parts.ts';
-import { fromBase64, gunzipped } from './gzip.ts';
+import { gunzipped } from './gzip.ts';
 
 /** The ID of the element that holds the page's data. */
 export const DATA_ID = 'faultlab-data';
@@ -26,7 +26,7 @@ export function wantsOriginal(): boolean {
 
 function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
   try {
-    return fromBase64(base64);
+    return Uint8Array.fromBase64(base64);
   } catch {
     throw new PageError('The data in this page is not base64, so it is damaged or truncated.');
   }

@@ -5,7 +5,7 @@ import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import { VERSION } from '../../../framework/common/version.ts';
 import { withCurrentNames, type RunSpec } from '../../../framework/pack/run-spec.ts';
 import { oldPlanWarnings } from '../../../framework/report/old-plan.ts';
-import { fromBase64, gunzipped, gzipped } from '../load/gzip.ts';
+import { gunzipped, gzipped } from '../load/gzip.ts';
 
 /**
  * A run as it is encoded in a shared link. The field names must not change, because links from
@@ -90,15 +90,14 @@ export function formatAddress(address: Address): string {
 export async function encodeRun(spec: unknown, digest: string): Promise<string> {
   const run = { faultlab: VERSION, wish: spec, digest };
   const bytes = await gzipped(new TextEncoder().encode(JSON.stringify(run)));
-  const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
-  return base64.replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '');
+  return bytes.toBase64({ alphabet: 'base64url', omitPadding: true });
 }
 
 /** Decodes the URL's `run` parameter. Throws an error for the user to read if it is damaged. */
 export async function decodeRun(encoded: string): Promise<SharedRun> {
   let run: unknown;
   try {
-    const bytes = fromBase64(encoded.replaceAll('-', '+').replaceAll('_', '/'));
+    const bytes = Uint8Array.fromBase64(encoded, { alphabet: 'base64url' });
     run = JSON.parse(new TextDecoder().decode(await gunzipped(bytes)));
   } catch {
     throw new Error('The run in this link is truncated or damaged. Ask for the whole link.');

@@ -2,7 +2,7 @@
  * Restores the messages of errors in instrumented code. V8 quotes the failing expression, as in
  * `servers is not iterable`, and would quote the recorder's version of it.
  */
-import { propertyValue, types } from '../../../common/introspection.ts';
+import { propertyValue } from '../../../common/introspection.ts';
 import type { FailureDetails } from '../../../definitions/judge/result.ts';
 import { UNWINDING_EVENTS } from '../../../definitions/recording/recording.ts';
 
@@ -20,7 +20,7 @@ const REWRITTEN = new RegExp(
  * @param event the number of the running event
  */
 export function restoreMessage(value: unknown, event: number, original?: FailureDetails): void {
-  if (!types.isNativeError(value)) return;
+  if (!Error.isError(value)) return;
   const message = propertyValue(value, 'message');
   if (typeof message !== 'string' || !message.includes(RECORDER)) return;
   const [, own] = /^TypeError: (.*)/.exec(original?.reason ?? '') ?? [];

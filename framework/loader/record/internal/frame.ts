@@ -7,7 +7,7 @@
  * records them as its reads. A method that wraps an expression returns that expression's value.
  */
 import { Condition, Mutex } from '../../../../sim/node/mutex.ts';
-import { isPlainPromise, types, UNREADABLE } from '../../../common/introspection.ts';
+import { isPlainPromise, UNREADABLE } from '../../../common/introspection.ts';
 import { captureValue } from '../../../common/value-text.ts';
 import type { CodeSite, Write } from '../../../definitions/recording/recording.ts';
 import { prepareChange } from './collection-change.ts';
@@ -493,5 +493,5 @@ export class Frame {
 }
 
 function writeTo(object: unknown, write: Write): Write {
-  return types.isNativeError(object) ? { ...write, isOnError: true } : write;
+  return Error.isError(object) ? { ...write, isOnError: true } : write;
 }

@@ -22,7 +22,7 @@ export function classNameOf(object: object): string {
  * objects lead to the whole simulated world.
  */
 export function kindOf(object: object, isOwn: boolean): Kind {
-  if (types.isProxy(object) || types.isNativeError(object)) return 'opaque';
+  if (types.isProxy(object) || Error.isError(object)) return 'opaque';
   if (Array.isArray(object)) return 'list';
   if (types.isMap(object)) return 'map';
   if (types.isSet(object)) return 'set';

@@ -191,7 +191,7 @@ function describeValue(value: unknown): RecordedValue & { readonly isWhole: bool
 
 function kindOf(value: unknown): ValueKind | undefined {
   if (typeof value === 'string') return /^[[{]/.test(value) ? 'encoded' : undefined;
-  if (typeof value !== 'object' || value === null || types.isNativeError(value)) return undefined;
+  if (typeof value !== 'object' || value === null || Error.isError(value)) return undefined;
   if (types.isProxy(value)) return 'opaque';
   if (Array.isArray(value)) return 'list';
   return isPlain(value) || types.isMap(value) || types.isSet(value) ? 'object' : 'opaque';

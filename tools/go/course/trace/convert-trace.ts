@@ -227,8 +227,7 @@ class Converter {
 
   private readSteps({ process, steps }: RawRecord<'code'>): void {
     const { readers, context, output } = this;
-    if (!readers.has(process)) readers.set(process, new StepReader(context.code, output));
-    readers.get(process)!.read(steps);
+    readers.getOrInsertComputed(process, () => new StepReader(context.code, output)).read(steps);
   }
 
   private addSteps(record: RawRecord<'code'>, actor: Actor): void {

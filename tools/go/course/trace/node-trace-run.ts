@@ -1,5 +1,5 @@
 /** Repeats a failed run of the course's tests with the tracer. */
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempDisposableSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { Trace } from '../../../../sim/index.ts';
 import type { Pack } from '../../../../framework/pack/pack.ts';
@@ -249,20 +249,17 @@ export class RunTracer {
     const { suite, watch } = this;
     const built = await this.buildWithHooks(settings.test, 'trace', interrupted);
     if (built === undefined) return undefined;
-    const folder = mkdtempSync(path.join(this.workFolder!, 'run-'));
+    using temporary = mkdtempDisposableSync(path.join(this.workFolder!, 'run-'));
+    const folder = temporary.path;
     const variables = {
       FAULTLAB_LOG_BYTES: String(this.logBytes),
       FAULTLAB_MAX_CPU_MS: String(this.maxCpuMs),
     };
-    try {
-      const run = { ...settings, ...built, suite, folder, variables, isTraced: true };
-      const outcome = await runTest(run, interrupted);
-      if (outcome === undefined) return undefined;
-      const context = { module: suite.module.name, fields: undefined, watch, code: NO_CODE };
-      return use(await readOutline(path.join(folder, OUTPUT_FILE), context), outcome);
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+    const run = { ...settings, ...built, suite, folder, variables, isTraced: true };
+    const outcome = await runTest(run, interrupted);
+    if (outcome === undefined) return undefined;
+    const context = { module: suite.module.name, fields: undefined, watch, code: NO_CODE };
+    return use(await readOutline(path.join(folder, OUTPUT_FILE), context), outcome);
   }
 
   /** The trace alone says when a run went wrong, which is where its code is needed. */

@@ -223,8 +223,7 @@ export class RaftChecks {
   }
 
   private snapshotOf(node: string): SavedSnapshot {
-    if (!this.snapshots.has(node)) this.snapshots.set(node, new SavedSnapshot());
-    return this.snapshots.get(node)!;
+    return this.snapshots.getOrInsertComputed(node, () => new SavedSnapshot());
   }
 
   private watchOf(node: string): InvariantWatch {
@@ -244,8 +243,7 @@ export class RaftChecks {
     const shown = new Map<string, Readonly<Record<string, unknown>>>();
     const lives = new Map<Actor, object>();
     const lifeOf = ({ actor }: TracedServer): object | undefined => {
-      if (!lives.has(actor)) lives.set(actor, {});
-      return actor.isUp ? lives.get(actor) : undefined;
+      return actor.isUp ? lives.getOrInsert(actor, {}) : undefined;
     };
     return {
       expect: (rule, holds, problem) => {

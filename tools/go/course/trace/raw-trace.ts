@@ -166,8 +166,11 @@ function shareStacks(record: RawRecord, known: Map<string, unknown>): void {
  */
 export function studentFrames(stack: readonly string[], module: string): Frame[] {
   return stack.flatMap((call) => {
-    if (!parsedCalls.has(call)) parsedCalls.set(call, parseCall(call));
-    const { function: name, file, line } = parsedCalls.get(call)!;
+    const {
+      function: name,
+      file,
+      line,
+    } = parsedCalls.getOrInsertComputed(call, () => parseCall(call));
     if (!file.startsWith(`${module}/`)) return [];
     return [{ function: name, file: file.slice(module.length + 1), line }].filter(isStudentFrame);
   });

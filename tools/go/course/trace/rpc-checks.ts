@@ -83,8 +83,7 @@ export class RpcChecks {
   }
 
   private handlingsOf(server: TracedServer): Map<Rpc, Handling> {
-    if (!this.handled.has(server)) this.handled.set(server, new Map());
-    return this.handled.get(server)!;
+    return this.handled.getOrInsertComputed(server, () => new Map());
   }
 
   private checkTerm(rpc: Rpc, { method, term }: RaftRequest): Departure | undefined {

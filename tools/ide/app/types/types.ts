@@ -5,6 +5,7 @@ import { courseComponents } from '../../../../scenarios/lab-components.ts';
 import type { Files } from '../../page-data.ts';
 import type { Place } from '../reports.ts';
 import { serve } from '../rpc.ts';
+import { LIBRARIES } from '../../libraries.ts';
 
 export interface TypeProblem extends Place {
   readonly from: number;
@@ -29,7 +30,7 @@ export interface CallInfo {
 /** The options of the `tsconfig.json` that `init` writes, for files that have no package.json. */
 const OPTIONS: ts.CompilerOptions = {
   target: ts.ScriptTarget.ES2025,
-  lib: ['lib.es2025.d.ts'],
+  lib: LIBRARIES,
   module: ts.ModuleKind.ESNext,
   moduleResolution: ts.ModuleResolutionKind.Bundler,
   types: [],
