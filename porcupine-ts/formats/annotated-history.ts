@@ -25,6 +25,8 @@ export interface AnnotatedHistory<I, O> {
   readonly annotations: readonly Annotation[];
   /** Operations that the file marks as having had no effect. They are not checked. */
   readonly failed?: readonly Operation<I, O>[];
+  /** True if the file names no clients, so that each line counts as a client of its own. */
+  readonly lacksClients?: boolean;
   /** Reports each part of the file that was skipped or that needed an assumption. */
   readonly warnings?: readonly HistoryWarning[];
   /**

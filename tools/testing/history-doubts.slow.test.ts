@@ -214,6 +214,10 @@ describe('the results of one client', () => {
 
   test.each<[string, string, Call[]]>([
     ['an error next to a certain violation', 'violation', failing({ error: 'disk full' }, 'c')],
+    ['a 404 before a write', 'pass', [[read(0)[0], { status: 404 }], write('a'), read('a')]],
+    ['a 404 after a write', 'unknown', [write('a'), read('a'), [read(0)[0], { status: 404 }]]],
+    ['ENOENT after a write', 'unknown', [write('a'), read('a'), [read(0)[0], { error: 'ENOENT' }]]],
+    ['a 503 after a write', 'pass', [write('a'), read('a'), [read(0)[0], { status: 503 }]]],
     ['a missing key before a write', 'pass', [notFound, write('a'), read('a')]],
     ['a missing key after a write', 'unknown', [write('a'), read('a'), notFound]],
   ])('%s: %s', async (_, verdict, calls) => {
@@ -379,6 +383,27 @@ describe('a file', () => {
       Object.assign({ client: 1, call: 2 * i, return: 2 * i + 1 }, one),
     );
     expect(ofFile(register, lines)).toBe('violation');
+  });
+
+  test.each([
+    [{}, 'sequential', 2, 'unknown'],
+    [{}, 'causal', 1, 'unknown'],
+    [{}, 'causal', 3, 'violation'],
+    [{}, 'linearizable', 2, 'pass'],
+    [{ client: 1 }, 'sequential', 2, 'pass'],
+  ])('with the fields %j, %s with a read of %i is %s', (fields, level, value, verdict) => {
+    const lines = [
+      { op: 'write', value: 1 },
+      { op: 'write', value: 2 },
+      { op: 'read', output: { value } },
+    ].map((one, i) => Object.assign({ call: 2 * i, return: 2 * i + 1 }, one, fields));
+    const reading = { format: 'jsonl', model: register, isChosen: true } as const;
+    const { history, lacksClients } = readHistoryFile(openRecorded(jsonl(lines)), reading);
+    const request = { model: register, history, failed: [], lacksClients, level };
+
+    expect(checkHistory({ ...request, algorithm: 'auto', limits: () => ({}) }).verdict).toBe(
+      verdict,
+    );
   });
 
   const foreign = (more: object, value: string): object[] =>

@@ -29,6 +29,7 @@ import type { Verdict } from '../define/verdict.ts';
 import { withoutStaleShortcuts } from '../../../porcupine-ts/model/built-in.ts';
 import { readHistory } from '../../../porcupine-ts/reading/read-history.ts';
 import { INITIAL_CLIENT } from '../../../porcupine-ts/history/operation.ts';
+import { withoutLevels } from '../../../porcupine-ts/levels/level-result.ts';
 import { tiesOf } from '../../../porcupine-ts/history/client-ties.ts';
 
 type History = readonly Operation<unknown, unknown>[];
@@ -39,6 +40,8 @@ export interface HistoryRequest extends Pick<TransactionOptions, 'initialValueOf
   readonly history: History;
   /** The operations that are recorded as having had no effect. */
   readonly failed: History;
+  /** True if the file names no clients, so that the order of each is unknown. Default: false. */
+  readonly lacksClients?: boolean | undefined;
   /**
    * The size of the complete history, and a function that builds it. Set only if `history` omits
    * the keys that are already known to be linearizable.
@@ -106,9 +109,12 @@ export function isTransactional(model: AnyModel): boolean {
 /** Checks the requested level, and determines the strongest level that holds. */
 export function checkHistory(request: HistoryRequest): HistoryOutcome {
   const { model, history, whole, level: requested = levelsOf(model)[0]! } = request;
-  const { result, levels } = isTransactional(model)
+  const checked = isTransactional(model)
     ? checkIsolation(request, requested as AnyIsolationLevel)
     : checkLevels(request, requested as ConsistencyLevel);
+  const { result, levels } = request.lacksClients
+    ? withoutClientOrder(checked, requested)
+    : checked;
   const decided: CheckVerdict = levels?.verdicts[requested] ?? result.verdict;
   const { violation } = result;
   const minimal =
@@ -133,6 +139,22 @@ export function checkHistory(request: HistoryRequest): HistoryOutcome {
 }
 
 type Results = Pick<HistoryOutcome, 'result' | 'levels'>;
+
+const NO_CLIENTS = {
+  message: 'the file names no clients, so each client\'s order is unknown. Add a field "client"',
+};
+
+/**
+ * Withdraws the levels that held only because each line counted as a client. A violation of such
+ * a level stands, because more order cannot repair it.
+ */
+function withoutClientOrder({ result, levels }: Results, requested: string): Results {
+  const followsClients = (level: string): boolean =>
+    level !== 'linearizable' &&
+    (level.startsWith('strong-session-') || consistencyLevels.some((one) => one === level));
+  const cause = { reason: 'ambiguous', ambiguity: NO_CLIENTS } as const;
+  return { result, levels: levels && withoutLevels(levels, requested, followsClients, cause) };
+}
 
 function checkLevels(request: HistoryRequest, level: ConsistencyLevel): Results {
   const { model, history, whole, algorithm, limits } = request;

@@ -111,3 +111,12 @@ describe('the check of bank transactions', () => {
     expect(reason).toMatch(/^G2, write skew/);
   });
 });
+
+test('a read of { value: undefined } has found no value', async () => {
+  const read: Call = ['a', 20, { op: 'read' }, { value: undefined }];
+  const verdictOf = async (...calls: Call[]): Promise<string> =>
+    (await runWith(linearizable(registerModel), calls)).verdict;
+
+  expect(await verdictOf(read)).toBe('pass');
+  expect(await verdictOf(['a', 0, { op: 'write', value: 1 }, {}], read)).toBe('violation');
+});

@@ -51,7 +51,7 @@ export class LineRewriter implements RecordedFile {
    */
   readonly isOwn: boolean;
   readonly survey: Survey;
-  private readonly mapping: Mapping;
+  readonly mapping: Mapping;
   private readonly shapes: Shapes | undefined;
   /** Undefined for a user's model. */
   readonly store: StoreOperations | undefined;

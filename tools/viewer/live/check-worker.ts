@@ -61,6 +61,7 @@ function checkToPage({
     model,
     history,
     failed,
+    lacksClients: parsed.lacksClients,
     algorithm,
     limits,
     level: level || undefined,
