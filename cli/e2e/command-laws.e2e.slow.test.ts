@@ -90,10 +90,13 @@ test.each([
   for (const line of lines) expect([line, await codeOf(line)]).toEqual([line, 1]);
 });
 
+/** A counter in a closure, which unlike a variable of the module survives a run. */
+const COUNT_RUN = 'const countRun = ((runs) => () => ++runs)(0);';
+
 describe('a failure is not lost when its run is repeated or skipped', () => {
   const CHANGE = 'Math.cbrt = () => 1';
   const failOnce = (nth: number, statement: string): void =>
-    writeScenario(`setup(t) { if (++runs === ${nth}) ${statement}; }`, 'let runs = 0;');
+    writeScenario(`setup(t) { if (countRun() === ${nth}) ${statement}; }`, COUNT_RUN);
 
   test.each([
     ['Function("return process")().reallyExit(0)', 1],
@@ -183,8 +186,8 @@ describe('the exit code and the report files agree with the verdict', () => {
 
   test('verify, if the first difference is a fault', async () => {
     writeScenario(
-      "run(t) { t.partition([runs % 2 ? 'a' : 'b']); return t.sleep(++runs); }",
-      'let runs = 0;',
+      "run(t) { const n = countRun(); t.partition([n % 2 ? 'b' : 'a']); return t.sleep(n); }",
+      COUNT_RUN,
     );
     expect(await codeOf('verify own.ts')).toBe(3);
   });

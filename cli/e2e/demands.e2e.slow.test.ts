@@ -46,7 +46,7 @@ interface ProgramRow extends Row<Program> {
 }
 
 const ALL = Object.keys(ENTRANCES) as EntranceName[];
-/** A search duplicates requests, which lab 2 need not tolerate. */
+/** A lab cannot be searched. */
 const UNSEARCHED = ALL.filter((name) => !name.includes('searched'));
 const SWEEPS = ['sweep', 'a stored sweep', 'a shard', 'merged shards'] as const;
 const OF_SEEDS = ['run', 'replay', 'view', ...SWEEPS] as const;
@@ -58,6 +58,7 @@ const OF_PLANS = [
 const edited = (...edits: Edit[]): Program => ({ edits });
 const withField = (field: string): Program => edited(['checks:', `${field}, checks:`]);
 const NO_MODEL: Edit = [/checks: .*/, 'checks: [],'];
+const ONLY_ASSERTS: Edit[] = [NO_MODEL, ['await t.clientsDone();', "$& t.expect('ends', true);"]];
 const NO_RECORD: Edit = [/t\.record\(.*/, "env.call('server', 'read', null);"];
 const crashAt = (atMs: number): Program => ({
   faults: [{ id: 'down', kind: 'crash', node: 'server', atMs, untilMs: atMs + 1 }],
@@ -65,11 +66,14 @@ const crashAt = (atMs: number): Program => ({
 const dropping = (type: string): Program => ({
   overrides: [{ link: 'client>server', type, n: 0, fate: 'drop', untilHeal: true }],
 });
+const alsoDelaying = (type: string): Program =>
+  edited(['faults: [', `$&{ kind: 'delay', types: ['${type}'], extraMs: [1, 1], atMs: 0 }, `]);
 const searchWithout = (...edits: Edit[]): Program =>
-  edited([/world: .*/, 'autoFaults: { crash: false, pause: false },'], NO_MODEL, ...edits);
+  edited([/world: .*/, 'autoFaults: { crash: false, pause: false },'], ...ONLY_ASSERTS, ...edits);
 const situation = (holds: boolean): Program => ({
   invariants: `export const odd = sometimes(operationInvariant('odd', () => ${holds}));`,
 });
+const LATE_CRASH = "{ kind: 'crash', node: 'server', atMs: 9000 }";
 const OF_OPERATIONS = "export const any = operationInvariant('any', () => true);";
 const OF_RAFT = "export const terms = raftInvariant('terms', () => true);";
 const OF_SERVER = "export const keys = kvInvariant('keys', ({ node }) => node.entries !== null);";
@@ -118,17 +122,43 @@ const PROGRAMS: readonly ProgramRow[] = [
   },
   {
     topic: 'check',
-    title: 'a misspelt field',
+    title: 'a watched field that no node shows',
     scope: 'set',
-    message: /did you mean "count"\? If not, publish/,
-    wrong: withField("invariants: [{ name: 'i', watches: ['coun'], check() {} }]"),
-    right: withField("invariants: [{ name: 'i', watches: ['panic'], check() {} }]"),
+    message: /reads the field "size", but no node passed it to env\.show; correct the name/,
+    wrong: withField("invariants: [{ name: 'i', watches: ['size'], check() {} }]"),
+    right: {
+      ...withField("invariants: [{ name: 'i', watches: ['panic'], check() {} }]"),
+      code: `export const makeServer = (env) =>
+        (env.show({ panic: undefined }), env.serve({ read: () => ({ value: null }) }));`,
+    },
   },
   {
     topic: 'check',
-    title: 'an only invariant that never runs',
+    title: 'a node that does not exist',
     scope: 'set',
-    message: /no check ran.*; publish an initial state/,
+    message: /reads the node "s0", which does not exist; correct the name/,
+    wrong: withField("invariants: [{ name: 'i', check: (state) => void state.get('s0') }]"),
+    right: withField("invariants: [{ name: 'i', check: (state) => void state.get('client') }]"),
+    only: ['sweep', 'testProperty'],
+  },
+  {
+    topic: 'any check',
+    title: 'a history without a check',
+    scope: 'set',
+    message: /no check was evaluated\. Add t\.expect/,
+    wrong: edited(NO_MODEL),
+    right: edited(
+      NO_MODEL,
+      ['import', "import assert from 'node:assert'; $&"],
+      ['t.clientsDone();', '$& assert(true);'],
+    ),
+    excused: ['runScenario of seeds', 'runScenario of plans'],
+  },
+  {
+    topic: 'check',
+    title: 'an invariant that never runs',
+    scope: 'set',
+    message: /"i" never ran, because no node called env\.show; publish a state/,
     wrong: {
       edits: [['checks:', "invariants: [{ name: 'i', check() {} }], checks:"], NO_MODEL],
       code: 'export const makeServer = (env) => env.serve({ read: () => ({ value: null }) });',
@@ -162,7 +192,7 @@ const PROGRAMS: readonly ProgramRow[] = [
     scope: 'run',
     message: /no operation ran\. .*t\.record/,
     wrong: edited(NO_RECORD),
-    right: edited(NO_RECORD, NO_MODEL),
+    right: edited(NO_RECORD, ...ONLY_ASSERTS),
   },
   {
     topic: 'operation',
@@ -195,8 +225,17 @@ const PROGRAMS: readonly ProgramRow[] = [
     title: 'a misspelt type of message',
     scope: 'many',
     message: /no node sends or handles "Read"; correct the fault/,
-    wrong: edited(["kind: 'delay',", "$& types: ['Read'],"]),
-    right: edited(["kind: 'delay',", "$& types: ['write'],"]),
+    wrong: alsoDelaying('Read'),
+    right: alsoDelaying('write'),
+  },
+  {
+    topic: 'own fault',
+    title: 'only a fault after the end',
+    scope: 'many',
+    message: /none of the scenario's own faults had an effect; change their times/,
+    wrong: edited([/faults: \[.*\] /, `faults: [${LATE_CRASH}] `]),
+    right: edited(['faults: [', `$&${LATE_CRASH}, `]),
+    only: UNSEARCHED,
   },
   {
     topic: 'fault',

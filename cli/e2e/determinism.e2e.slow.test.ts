@@ -26,7 +26,7 @@ export const makeKvServer = (env) => {
 
 const scenario = (name: string, parts: string): string => `
 import { defineScenario } from 'faultlab/scenarios';
-let served = 0;
+const counter = new (class { #count = 0; next() { return ++this.#count; } })();
 export default defineScenario({ name: '${name}', description: 'leaks', ${parts} });`;
 
 /**
@@ -129,7 +129,7 @@ const LEAKS: readonly (readonly [command: string, source: string, said: string])
     'verify counter.scenario.ts',
     scenario(
       'counter',
-      `setup: (t) => void t.addNode('server', (env) => env.serve({ next: () => ++served })),
+      `setup: (t) => void t.addNode('server', (env) => env.serve({ next: () => counter.next() })),
       run: async (t) => void (await t.call('server', 'next', {})),`,
     ),
     /^\$ faultlab verify .*\n([^]*?)^```/m.exec(page)?.[1] ?? '-',
@@ -166,7 +166,7 @@ test('the page quotes the message of the first leak', () => {
 });
 
 test('verify compares a save that nothing reads, and that is too long for the trace', async () => {
-  const save = "env.disk.save('state', String(++served).padEnd(5000))";
+  const save = "env.disk.save('state', String(counter.next()).padEnd(5000))";
   const setup = `setup(t) { t.addClient('a', async (env) => ${save}); }`;
   writeFileSync(path.join(folder, 'long-save.ts'), scenario('long-save', setup));
 

@@ -57,7 +57,7 @@ describe('an option changes only what it names', () => {
   });
 
   test('a row has the seeds of its own sweep, and says if it is not searched', async () => {
-    const script = `async run(t) { await t.clientsDone(); t.restart('s'); ${CALL} },`;
+    const script = `async run(t) { await t.sleep(500); t.restart('s'); ${CALL} },`;
     const scripted = scenario(script, COUNTS_ONCE);
     const compare = async (file: string): Promise<string> =>
       (await run(`sweep ${file} --vary disk=lossy --jobs 1 --bail`, { cwd })).out;
@@ -101,12 +101,20 @@ describe('an option changes only what it names', () => {
 });
 
 describe('a scenario whose script', () => {
-  const script = (body: string): string => `async run(t) { await t.clientsDone(); ${body} },`;
+  const script = (body: string): string => `async run(t) { await t.sleep(500); ${body} },`;
+  const afterClients = (body: string): string => script(`await t.clientsDone(); ${body}`);
+  const LATER_CLIENT = "t.addClient('d', () => {});";
 
   test.each([
     ['calls after a fault is not searched', script(`t.restart('s'); ${CALL}`), true],
     ['asserts after it is not searched', script("t.restart('s'); t.expect('up', true);"), true],
     ['calls around it is not searched', script(`${CALL} t.restart('s'); t.heal(); ${CALL}`), true],
+    ['restarts after its clients is searched', afterClients(`t.restart('s'); ${CALL}`), false],
+    [
+      'adds a client then is not searched',
+      afterClients(`t.restart('s'); ${LATER_CLIENT} ${CALL}`),
+      true,
+    ],
     ['sets autoFaults is searched', `autoFaults: {}, ${script(`t.restart('s'); ${CALL}`)}`, false],
     ['ends with a fault is searched', script(`${CALL} t.restart('s');`), false],
     ['calls only after heal is searched', script(`t.restart('s'); t.heal(); ${CALL}`), false],
@@ -126,4 +134,36 @@ describe('a scenario whose script', () => {
     for (const text of passes ? [out, report!.text] : [])
       expect(text).toContain('faults not tried');
   });
+});
+
+test("the search's faults end with the clients, and the scenario's own continue", async () => {
+  const file = scenario(
+    `autoFaults: {},
+    world: { faults: [{ kind: 'cut', atMs: 0, from: 'watcher', to: 's', allowsLateNodes: true }] },
+    async run(t) {
+      t.addNode('watcher', (env) => env.serve({ probe: () => env.call('s', 'add', null) }));
+      await t.clientsDone();
+      t.expect('is up', (await t.call('s', 'add', null)) !== undefined);
+      t.restart('s');
+      t.expect('is reset', (await t.call('s', 'add', null)) === 1);
+      t.expect('is cut off', (await t.call('watcher', 'probe', null)) === undefined);
+    },`,
+    'while ((await add()) === undefined) await env.sleep(5);',
+  );
+  const { code, out } = await sweep(file);
+
+  expect([code, out]).toEqual([0, expect.stringMatching(/runs tried .* single faults/)]);
+});
+
+test('a lab is not searched, because its checks hold only under its own faults', async () => {
+  const { code, err } = await sweep('kv/chaos --faults auto');
+
+  expect([code, err]).toEqual([64, expect.stringContaining('kv/chaos cannot be searched')]);
+});
+
+test('a random fault that injects nothing has met no target', async () => {
+  const options = '--crash random --latency 50ms..150ms --rate 10 --seed 6';
+  const { code, out } = await run(`run vm-ft ${options}`, { cwd });
+
+  expect([code, out]).toEqual([2, expect.stringContaining('"crash random" had no effect')]);
 });

@@ -181,8 +181,7 @@ describe('user code', () => {
     const path = fileOf(
       'coin.scenario.js',
       `import { defineScenario, z } from 'faultlab/scenarios';
-      let tosses = 0;
-      const side = () => tosses++ % 2;
+      const side = ((tosses) => () => tosses++ % 2)(0);
       const checks = [{ name: 'coin', description: '', judge: () => ${judge} }];
       export default defineScenario({ name: 'own/coin', description: '', layers: {}, checks,
         params: z.object({}), setup(t) { t.addClient('c', () => {}); } });`,

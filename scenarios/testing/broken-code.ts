@@ -65,7 +65,7 @@ export function runReference(
   const key = JSON.stringify({ ...plan, code: implementation?.name });
   const result =
     results.get(key) ??
-    runScenario(scenario, plan, implementation ? { implementation } : { layers: {} }).then(
+    runScenario(scenario, plan, { implementation: implementation ?? 'reference' }).then(
       (run) => run.result,
     );
   results.set(key, result);

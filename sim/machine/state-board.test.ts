@@ -148,3 +148,33 @@ describe('the published state of a node', () => {
     expect(digests[0]).toBe(digests[1]);
   });
 });
+
+describe('the published state', () => {
+  async function worldWithTwins(): Promise<World> {
+    const world = new World(1, { host: nodeHost() });
+    for (const id of ['a', 'b'])
+      world.addNode(id, (env) => env.show({ role: 'twin', panic: undefined }));
+    world.addNode('silent', () => {});
+    await world.run();
+    return world;
+  }
+
+  test('lists the names that were looked up, but that never existed', async () => {
+    const world = await worldWithTwins();
+    for (const id of ['a', 'silent', 'c'])
+      for (const field of ['role', 'panic', 'state']) world.shown.get(id)?.get(field);
+    world.shown.get('b')!.has('term');
+
+    expect(world.missingNames).toEqual({ fields: ['state', 'term'], nodes: ['c'], isEmpty: false });
+  });
+
+  test('throws if it is read as an object, but can be compared and printed', async () => {
+    const { shown } = await worldWithTwins();
+
+    expect(() => Reflect.get(shown, 'a')).toThrow('a Map of Maps');
+    expect(() => Object.values(shown)).toThrow('a Map of Maps');
+    expect(() => Reflect.get(shown.get('a')!, 'role')).toThrow('a Map of Maps');
+    expect(shown.get('a')).toEqual(shown.get('b'));
+    expect(JSON.stringify(shown)).toBe('{"a":{"role":"twin"},"b":{"role":"twin"}}');
+  });
+});

@@ -35,3 +35,13 @@ export class Backoff {
     }
   }
 }
+
+/** The learned timeouts of each incarnation, by method. */
+const backoffs = new WeakMap<object, Map<string, Backoff>>();
+
+export function backoffOf(caller: object, method: string): Backoff {
+  if (!backoffs.has(caller)) backoffs.set(caller, new Map());
+  const byMethod = backoffs.get(caller)!;
+  if (!byMethod.has(method)) byMethod.set(method, new Backoff());
+  return byMethod.get(method)!;
+}

@@ -177,7 +177,9 @@ test('recovery must commit a transaction that one of its regions has truncated',
 
   const wrong = await runScenario(scenario, 1, { layers: { rules: { ...farmRules, decide } } });
   expect(wrong.result.verdict).toBe('violation');
-  expect((await runScenario(scenario, wrong.plan, { layers: {} })).result.verdict).toBe('pass');
+  expect(
+    (await runScenario(scenario, wrong.plan, { implementation: 'reference' })).result.verdict,
+  ).toBe('pass');
 });
 
 test('non-volatile memory is rejected if machines cannot rejoin', async () => {

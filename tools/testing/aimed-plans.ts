@@ -15,7 +15,7 @@ import type { SearchRun } from '../../framework/harness/search/runner.ts';
 import { searchRuns } from '../../framework/harness/search/search.ts';
 import { keepingFailure } from './failure-keeping.ts';
 import { isAbandoned } from './node-repeat.ts';
-import type { CodeUnderTest } from './node-code-under-test.ts';
+import { withProjectCode, type CodeUnderTest } from './node-code-under-test.ts';
 import { runInTest } from './node-run-plan.ts';
 import { simplifying } from './plans.ts';
 import { checkCall } from './node-check-call.ts';
@@ -36,9 +36,10 @@ const SEEDS = 12;
  */
 export async function aimedPlans(
   scenario: Scenario,
-  options: AimedPlansOptions = {},
+  given: AimedPlansOptions = {},
 ): Promise<fc.Arbitrary<Plan>> {
-  checkCall('aimedPlans', [scenario], options);
+  checkCall('aimedPlans', [scenario], given);
+  const options = await withProjectCode(scenario, given);
   const learned: SearchRun[] = [];
   for (let seed = 1; seed <= SEEDS && !learned.some(({ run }) => isAbandoned(run.result)); seed++) {
     const first = makePlan(scenario, `aimed-${seed}`, options);

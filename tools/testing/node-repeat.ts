@@ -5,7 +5,11 @@
 import { createHook } from 'node:async_hooks';
 import { setTimeout } from 'node:timers';
 import { isDebugged } from '../../framework/nodejs/load/is-debugged.ts';
-import type { RunIdentity, RunResult } from '../../framework/definitions/judge/result.ts';
+import {
+  isAsExpected,
+  type RunIdentity,
+  type RunResult,
+} from '../../framework/definitions/judge/result.ts';
 import { signatureOf } from '../../framework/definitions/define/verdict.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import { runningNode } from '../../framework/nodejs/running-node.ts';
@@ -39,7 +43,17 @@ interface RunCounts {
   runs: number;
   /** True once a run did not repeat. All later runs are then repeated. */
   hasDiffered: boolean;
+  /** The first run that has passed in the latest call of the library. */
+  first?: FirstPass;
   readonly next: WeakMap<object, RunCounts>;
+}
+
+interface FirstPass {
+  readonly call: object;
+  readonly result: RunResult;
+  readonly repeat: () => Promise<Run>;
+  /** True if a repetition has differed. Undefined until a failure has called for one. */
+  hasChanged?: boolean;
 }
 
 const newCounts = (): RunCounts => ({ runs: 0, hasDiffered: false, next: new WeakMap() });
@@ -59,6 +73,8 @@ export interface RepeatOptions {
   readonly code: readonly object[];
   /** True repeats this run, and false does not. By default a sample of the runs is repeated. */
   readonly repeat: boolean | undefined;
+  /** Identifies the call of the library, between whose runs the test changes nothing. */
+  readonly call: object | undefined;
 }
 
 /**
@@ -68,7 +84,7 @@ export interface RepeatOptions {
  */
 export async function runRepeatably(
   execute: (isRepetition: boolean) => Promise<Run>,
-  { scenario, code, repeat }: RepeatOptions,
+  { scenario, code, repeat, call }: RepeatOptions,
 ): Promise<Run> {
   const first = await execute(false);
   const { check, digest, seed } = first.result;
@@ -80,9 +96,17 @@ export async function runRepeatably(
   const isSampled = own.runs++ % REPEAT_EVERY === 0;
   // A node that waits for a real timer looks as if it were stuck.
   const isSuspect = own.hasDiffered || check === 'deadlock';
-  const isDefault =
-    process.env['FAULTLAB_REPEAT'] !== '0' && (isSampled || isSuspect) && !isDebugged();
-  if (!(repeat ?? isDefault)) return first;
+  const mayRepeat = repeat ?? (process.env['FAULTLAB_REPEAT'] !== '0' && !isDebugged());
+  if (call !== undefined && own.first?.call !== call && isAsExpected(first.result))
+    own.first = { call, result: first.result, repeat: () => execute(true) };
+  if (!mayRepeat) return first;
+  const earlier = own.first?.call === call ? own.first : undefined;
+  if (earlier !== undefined && !isAsExpected(first.result) && (await hasChanged(earlier)))
+    return {
+      ...first,
+      result: asLeak(first.result, leftoverText(first.result, earlier), undefined),
+    };
+  if (repeat === undefined && !isSampled && !isSuspect) return first;
   // Let the host's clock advance, so that code that reads it sees another value.
   await new Promise((resolve) => setTimeout(resolve, 2));
   const { result, used } = await watchingResources(() => execute(true));
@@ -102,6 +126,22 @@ export async function runRepeatably(
     'Faultlab',
   );
   return first;
+}
+
+/**
+ * Returns true if a run that has passed now runs differently. State that earlier runs have left
+ * can make a failure repeat exactly, so repeating that failure would not reveal it.
+ */
+async function hasChanged(pass: FirstPass): Promise<boolean> {
+  return (pass.hasChanged ??= (await pass.repeat()).result.digest !== pass.result.digest);
+}
+
+function leftoverText({ verdict, reason = verdict }: RunResult, { result }: FirstPass): string {
+  return (
+    `the run fails (${reason}), but seed ${result.seed} no longer runs as it did at first. The ` +
+    'code uses state from an earlier run, such as a module-level variable, or else a real clock ' +
+    `or real randomness. ${ADVICE}`
+  );
 }
 
 /** Mentions the loader if a guard has stopped the code at a global of the host. */

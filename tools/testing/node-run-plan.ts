@@ -1,5 +1,6 @@
 import type { AutoFaults } from '../../framework/definitions/define/auto-faults.ts';
 import { ours } from '../../framework/definitions/define/implementation.ts';
+import { withIds } from '../../framework/definitions/define/listed-faults.ts';
 import type { Plan } from '../../framework/definitions/define/plan.ts';
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import type { Finding } from '../../framework/definitions/define/verdict.ts';
@@ -55,7 +56,7 @@ export async function runInTest(
             how.attach?.(world);
           },
           autoFaults: typeof code.autoFaults === 'object' ? code.autoFaults : undefined,
-          fixedFaults: code.faults,
+          fixedFaults: code.faults && withIds(code.faults),
           implementation,
           readInput,
           heapBytes: isObservable && trace === undefined ? () => collectedHeapBytes() : undefined,
@@ -72,6 +73,7 @@ export async function runInTest(
   const run = await runRepeatably(execute, {
     scenario,
     code: partsOf(code),
+    call,
     repeat: code.repeat ?? (isReference ? false : undefined),
   });
   for (const bundle of bundles) bundle.rejectUnsupported?.(run.result);

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
-import type { FaultAction, Ties } from '../../sim/index.ts';
+import type { Ties } from '../../sim/index.ts';
+import { withIds, type ListedFault } from '../../framework/definitions/define/listed-faults.ts';
 import {
   DEPOSITIONS,
   type ClientPlan,
@@ -20,7 +21,7 @@ export interface PlansOptions {
   /** Generates parameters; see {@link paramsOf}. Default: the scenario's defaults. */
   readonly params?: fc.Arbitrary<JsonObject> | undefined;
   /** Generates faults; see {@link faultActions}. */
-  readonly faults?: fc.Arbitrary<readonly FaultAction[]> | undefined;
+  readonly faults?: fc.Arbitrary<readonly ListedFault[]> | undefined;
   /**
    * Generates clients; see {@link clientIntents}. The clients that drive the scenario stay, such as
    * the controllers of lab 5, unless you generate some of them too. A client of the scenario that a
@@ -70,7 +71,7 @@ export function simplifying(
   const chosen = options.profile !== undefined && restartCancels !== undefined && { network };
   return fc
     .record({
-      faults: options.faults ?? thinned(optional).map(withPremises),
+      faults: options.faults?.map((list) => withIds(list)) ?? thinned(optional).map(withPremises),
       clients:
         options.clients === undefined
           ? fc.tuple(...plan.clients.map(fewerIntents))

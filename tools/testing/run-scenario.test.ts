@@ -68,7 +68,10 @@ describe('the rerun command', () => {
     const file = { code: { scenarioFile: 'own.scenario.ts' } };
 
     expect(await runScenario(own, 1)).toMatchObject({ isKnownToCommand: false });
-    expect(await runScenario(kv, 1, { layers })).toMatchObject({ isKnownToCommand: false });
+    expect(await runScenario(kv, 1, { layers })).toMatchObject({
+      isKnownToCommand: false,
+      result: { repro: '' },
+    });
     expect((await runScenario(own, 1, file)).result.repro).toContain(
       'run own.scenario.ts --seed 1',
     );

@@ -104,6 +104,12 @@ export interface UntriedFaults {
   readonly off: readonly AutoFaultKind[];
   /** True if no unsynced write is lost, because the user has chosen the disk profile `perfect`. */
   readonly isDiskPerfect: boolean;
+  /** The clients that never crash, although other nodes do. Default: none. */
+  readonly sparedClients?: readonly string[] | undefined;
+  /** The immune nodes, and `t.call`, if they exchange messages before healing. Default: none. */
+  readonly immunePeers?: readonly string[] | undefined;
+  /** True if other nodes exchange messages after the world has healed. */
+  readonly hasMessagesAfterHeal?: boolean | undefined;
   /** True if there is no search by default, because the scenario's script checks its own faults. */
   readonly isScripted?: boolean | undefined;
 }

@@ -6,8 +6,6 @@ export interface SingleFaultCount {
   readonly total: number;
   /** The number of listed faults that have had no effect before the checks. Default: 0. */
   readonly ineffective?: number | undefined;
-  /** Describes the faults that could matter to the run, but that are not listed. Default: none. */
-  readonly excluded?: readonly string[] | undefined;
 }
 
 /** How far a search for faults has got. */
@@ -40,11 +38,9 @@ export function addExtents(first: SearchExtent | undefined, second: SearchExtent
 function addCounts(first: SingleFaultCount, second: SingleFaultCount): SingleFaultCount {
   const listed = ({ total, ineffective = 0 }: SingleFaultCount): number => total + ineffective;
   const ineffective = (first.ineffective ?? 0) + (second.ineffective ?? 0);
-  const excluded = first.excluded ?? second.excluded;
   return {
     tried: first.tried + second.tried,
     total: Math.max(listed(first), listed(second)) - ineffective,
     ...(ineffective > 0 && { ineffective }),
-    ...(excluded !== undefined && { excluded }),
   };
 }

@@ -152,26 +152,6 @@ test('a copy that follows another fault stays within maxMs and maxFaults', async
   expect(Math.max(...delaysMs)).toBeLessThan(150 / 2);
 });
 
-test('the copies that a long run leaves out are named', async () => {
-  const excludedWith = async (puts: number): Promise<readonly string[] | undefined> => {
-    const scenario = defineScenario({
-      name: 'puts',
-      description: 'each put is a write',
-      autoFaults: { all: false, duplicate: true },
-      setup(t) {
-        t.addNode('server', (env) => env.serve({ put: () => (env.disk.save('f', 'x'), 'ok') }));
-        t.addClient('client', async (env) => {
-          for (let n = 0; n < puts; n++) await ask(env, 'put');
-        });
-      },
-    });
-    return (await singlesOf(scenario)).count.excluded;
-  };
-
-  expect(await excludedWith(21)).toBeUndefined();
-  expect(await excludedWith(22)).toEqual(['copies of a request that are very late']);
-});
-
 test('the first pairs of faults disturb the recovery of a restarted node', async () => {
   const scenario = defineScenario({
     name: 'cache',

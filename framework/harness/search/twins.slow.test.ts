@@ -3,6 +3,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { falseLines } from '../../explain/testing/false-lines.ts';
 import { Trace } from '../../../sim/index.ts';
+import type { UntriedFaults } from '../../definitions/define/auto-faults.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
 import type { Scenario } from '../../definitions/define/scenario.ts';
 import { addExtents, type SearchExtent } from '../../definitions/define/search-extent.ts';
@@ -30,11 +31,16 @@ const run = (scenario: Scenario, plan: Plan, how: Partial<RunOptions> = {}): Pro
 async function search(
   scenario: Scenario,
   seed: number,
-): Promise<{ failed: Run[]; singles: SearchExtent['singleFaults'] }> {
+): Promise<{
+  failed: Run[];
+  singles: SearchExtent['singleFaults'];
+  untried?: UntriedFaults | undefined;
+}> {
   const runner: Runner = { run: (plan, how) => run(scenario, plan, how) };
   const origin = new Origin(startOfSearch(scenario, makePlan(scenario, `${seed}-1`)));
   const failed: Run[] = [];
   let extent: SearchExtent | undefined;
+  let untried: UntriedFaults | undefined;
   for (let number = 1; number <= 20; number++) {
     const first = startOfSearch(scenario, makePlan(scenario, `${seed}-${number}`));
     const round = await startRound(first, runner, { origin, number });
@@ -43,11 +49,13 @@ async function search(
       if (number > 1 && part % 2 === 0) continue;
       for await (const one of round(part)) {
         extent = addExtents(extent, extentOf(one));
+        untried ??= one.kinds?.untried;
         if (one.run.result.verdict !== 'pass') failed.push(one.run);
       }
     }
     const singles = extent!.singleFaults;
-    if (singles.tried === singles.total || failed.some(isSingle)) return { failed, singles };
+    if (singles.tried === singles.total || failed.some(isSingle))
+      return { failed, singles, untried };
   }
   throw new Error('the search does not finish its single faults');
 }
@@ -87,7 +95,7 @@ test.for(programs)('program %i gets no false claim: %j', async ([seed, spec]) =>
     weak.singles.total === 0 &&
     weak.failed.length > 0 &&
     weak.failed[0]!.plan.strategy === undefined;
-  const isExcused = isOutOfReach(spec) && String(weak.singles.excluded).includes('t.call');
+  const isExcused = isOutOfReach(spec) && weak.untried?.immunePeers?.includes('t.call') === true;
 
   expect(correct.failed[0]?.plan, 'a plan that fails the correct twin').toBeUndefined();
   expect(

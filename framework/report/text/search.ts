@@ -21,7 +21,7 @@ export function extentText(
 ): string {
   if (failedRun !== undefined)
     return `first failure found at run ${many(failedRun)} of ${many(runs)}`;
-  const { tried, total, excluded = [] } = singleFaults;
+  const { tried, total } = singleFaults;
   const share = tried === total ? 'all' : `${many(tried)} of`;
   const singles =
     total === 0 ? 'no single faults' : `${share} ${many(total, 'single fault')} of one schedule`;
@@ -32,7 +32,6 @@ export function extentText(
       tried < total &&
       `About ${many(roundedUp((runs * total) / tried))} runs would try every single fault` +
         condition,
-    excluded.length > 0 && `Not tried as single faults: ${excluded.join(', ')}`,
   ]
     .filter((sentence) => sentence !== false)
     .join('. ');
@@ -65,15 +64,35 @@ const MEANINGS: Partial<Record<AutoFaultKind, string>> = {
   damage: 'to messages',
 };
 
-/** Names the faults that a search has left out, and says how to turn them on. */
-export function untriedText({ off, isDiskPerfect, isScripted }: UntriedFaults): string | undefined {
-  if (isScripted === true)
+/**
+ * Names the faults that no run of a search has tried, and says how to turn them on.
+ * @param unreached the kinds that are turned on, but that were in no plan
+ */
+export function untriedText(
+  untried: UntriedFaults,
+  unreached: readonly string[] = [],
+): string | undefined {
+  const { off, sparedClients = [], immunePeers = [] } = untried;
+  if (untried.isScripted === true)
     return 'faults not tried: any but those that the scenario injects; to add more, set autoFaults';
-  const names = off.map((kind) => (kind in MEANINGS ? `${kind} (${MEANINGS[kind]})` : kind));
-  const parts = [
-    off.length > 0 &&
-      `${names.join(', ')}; turn each on in autoFaults, as in { ${off.at(-1)}: true }`,
-    isDiskPerfect && 'the loss of unsynced writes, because the disk profile is set to perfect',
-  ].filter((part) => part !== false);
-  return parts.length === 0 ? undefined : `faults not tried: ${parts.join('. Also not tried: ')}`;
+  const names = [
+    sparedClients.length > 0 && `crashes of clients (${someOf(sparedClients)})`,
+    ...off.map((kind) => (kind in MEANINGS ? `${kind} (${MEANINGS[kind]})` : kind)),
+    untried.isDiskPerfect && 'the loss of unsynced writes (the disk profile is set to perfect)',
+    immunePeers.length > 0 && `any in the messages of ${someOf(immunePeers)}`,
+    untried.hasMessagesAfterHeal === true && 'any in the messages after healing',
+    unreached.length > 0 && `kinds that are on but were in no run (${unreached.join(', ')})`,
+  ].filter((name) => name !== false);
+  const settings = [
+    off.length > 0 && `turn a kind on in autoFaults, as in { ${off.at(-1)}: true }`,
+    sparedClients.length > 0 && 'list the nodes that may crash in autoFaults.crash',
+  ].filter((setting) => setting !== false);
+  const remedy = settings.length === 0 ? '' : `; ${settings.join(', and ')}`;
+  return names.length === 0 ? undefined : `faults not tried: ${names.join(', ')}${remedy}`;
+}
+
+/** Lists the first few names, because a scenario may have hundreds of clients. */
+function someOf(names: readonly string[]): string {
+  const more = names.length > 4 ? ` and ${names.length - 3} more` : '';
+  return names.slice(0, more === '' ? undefined : 3).join(', ') + more;
 }

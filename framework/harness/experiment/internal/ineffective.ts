@@ -1,5 +1,6 @@
 /** Finds the faults that have left a run as it would have been without them. */
 import type { FaultAction, World } from '../../../../sim/index.ts';
+import { mayBeIgnored } from '../../../definitions/judge/idle-reason.ts';
 import type { ClusterRun } from '../topology.ts';
 
 /** Returns the IDs of the faults that have not started, or have changed nothing so far. */
@@ -15,4 +16,13 @@ export function excusing(
 ): readonly FaultAction[] {
   const ineffective = ineffectiveFaults(world);
   return faults.filter(({ id }) => !ineffective.has(id));
+}
+
+/**
+ * Returns the IDs of the faults that have tested nothing so far. Unlike {@link ineffectiveFaults},
+ * it leaves out those that have met a node that is immune to them.
+ */
+export function wastedFaults(world: World): Set<string> {
+  const ignored = world.faultsStarted.filter(mayBeIgnored).map(({ id }) => id);
+  return ineffectiveFaults(world).difference(new Set(ignored)).union(new Set(world.idleFaults));
 }

@@ -12,12 +12,8 @@ const MAX_COPIES = 20;
 /**
  * Returns a function that lists the delays, from the sending of a request, after which its copy
  * arrives right after a later write of its receiver.
- * @param maxCopies the maximum length of each list
  */
-export function copyDelaysMs(
-  { seen, tolerance }: ObservedPlan,
-  maxCopies: number = MAX_COPIES,
-): (site: AimPoint) => number[] {
+export function copyDelaysMs({ seen, tolerance }: ObservedPlan): (site: AimPoint) => number[] {
   const sites = [...seen.sites.groups.values()].flatMap(({ stored }) => stored);
   const changesUs = new Map<string, number[]>();
   for (const [node, own] of Map.groupBy(sites, (site) => site.node)) {
@@ -34,15 +30,7 @@ export function copyDelaysMs(
     if (site.kind !== 'message' || site.isReply) return [];
     const times = changesUs.get(site.peer!) ?? [];
     const first = times.findIndex((atUs) => atUs > site.atUs + site.delayUs);
-    const later = first < 0 ? [] : times.slice(first, first + maxCopies);
+    const later = first < 0 ? [] : times.slice(first, first + MAX_COPIES);
     return later.map((atUs) => (atUs + 1 - site.atUs) / 1000).filter((ms) => ms <= limitMs);
   };
-}
-
-/** Returns true if some request has more later writes than {@link copyDelaysMs} lists. */
-export function hasMoreCopies(observed: ObservedPlan): boolean {
-  const delaysOf = copyDelaysMs(observed, MAX_COPIES + 1);
-  return [...observed.seen.sites.groups.values()].some(({ stored }) =>
-    stored.some((site) => delaysOf(site).length > MAX_COPIES),
-  );
 }

@@ -115,17 +115,16 @@ test('each type of message comes before the second message of any type', async (
   expect(new Set(first.map(({ plan }) => plan.overrides[0]!.type)).size).toBe(4);
 });
 
-test('a long run lists a sample of its late steps, and says so', async () => {
+test('a long run lists a sample of its late steps', async () => {
   const scenario = storeWith({ loss: true });
   const base = await observe(makePlan(scenario, '1'), runnerOf(scenario));
   const groups = [...base.seen.sites.groups.values()];
   const { stored } = groups.find((group) => group.stored[0]!.kind === 'message')!;
   for (let atUs = 0; atUs < 200_000; atUs++) base.seen.sites.add({ ...stored[0]!, atUs });
-  const { total, excluded } = new SingleFaults(base).count;
+  const { total } = new SingleFaults(base).count;
 
   expect(total).toBeLessThan(51_000);
   expect(stored.at(-1)!.atUs).toBeGreaterThan(100_000);
-  expect(excluded).toEqual(['most steps late in this long run']);
 });
 
 /** Searches from the seeds in the given order, and returns the extent of each. */
@@ -150,7 +149,6 @@ test('consecutive seeds share one list of single faults, in whatever order they 
   expect(extents.reduce(addExtents).singleFaults).toEqual({
     tried: 80,
     total: 80,
-    excluded: ['client crashes', 'torn writes'],
   });
   expect(extents[1]!.singleFaults.tried).toBeGreaterThan(0);
   expect(await extentsOf(scenario, ['a/2', 'a/1'])).toEqual(extents.toReversed());

@@ -1,0 +1,111 @@
+/** Tests the library's rules that keep a test from passing what it has not tested. */
+import assert from 'node:assert';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import { writeSources } from '../../framework/nodejs/testing/run-sources.ts';
+import { loadScenario, overSeeds, runScenario, testProperty } from './index.ts';
+import { asWholeTest } from './whole-test.ts';
+
+const QUIET = { seed: 1, runs: 30, regressions: false, quiet: true } as const;
+
+/** Returns a scenario that passes the reply of a server to `check`. */
+function asking(reply: () => unknown, check: (reply: unknown) => void): Scenario {
+  return defineScenario({
+    name: 'ask',
+    description: 'asks a server once',
+    setup: (t) => t.addNode('s', (env) => env.serve({ ask: reply })),
+    run: async (t) => check(await t.call('s', 'ask', null)),
+  });
+}
+
+test('an assertion of an imported node:assert is a check, and keeps its message', async () => {
+  const sweep = (check: (reply: unknown) => void): Promise<unknown> =>
+    overSeeds(
+      asking(() => 1, check),
+      { seeds: 2, faults: [] },
+    );
+
+  await expect(sweep(() => {})).rejects.toThrow('no check was evaluated');
+  await expect(sweep((reply) => assert.strictEqual(reply, 1))).resolves.toBeDefined();
+  await expect(sweep((reply) => assert.strict.ok(reply))).resolves.toBeDefined();
+  await expect(sweep((reply) => assert.strictEqual(reply, 2))).rejects.toThrow('1 !== 2');
+});
+
+test('a test must read the result of a failed run, but not of one that has passed', async () => {
+  const wrong = asking(
+    () => 1,
+    (reply) => assert.strictEqual(reply, 2),
+  );
+  const right = asking(
+    () => 2,
+    (reply) => assert.strictEqual(reply, 2),
+  );
+
+  await expect(asWholeTest(async () => (await runScenario(wrong, 1)).history)).rejects.toThrow(
+    /ask seed 1 ended as crash, but the test never read its result/,
+  );
+  expect(await asWholeTest(async () => (await runScenario(wrong, 1)).result.verdict)).toBe('crash');
+  expect(await asWholeTest(async () => (await runScenario(right, 1)).history)).toEqual([]);
+});
+
+test('the faults of an option need no id', async () => {
+  const scenario = asking(() => 1, assert.ok);
+  const faults = [{ kind: 'pause', node: 's', atMs: 9000 }] as const;
+
+  await expect(testProperty(scenario, { ...QUIET, faults })).rejects.toThrow('"fault 1" had no');
+});
+
+test('wrong clocks have tested code that is immune to them', async () => {
+  const scenario = defineScenario({
+    name: 'immune',
+    description: 'a client never reads the wall clock',
+    autoFaults: { all: false, clock: true },
+    setup(t) {
+      t.addNode('s', (env) => env.serve({ time: () => env.monotonic() }));
+      t.addClient('c', async (env) => assert.ok(await env.call('s', 'time', null)));
+    },
+  });
+
+  expect((await testProperty(scenario, QUIET)).runs).toBe(30);
+});
+
+describe('state from an earlier run', () => {
+  test('is named if it fails a scenario that the test imports', async () => {
+    vi.stubEnv('FAULTLAB_REPEAT', '1');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const tickets = new Set<string>();
+    const isNew = (): boolean => !tickets.has('t') && Boolean(tickets.add('t'));
+
+    await expect(testProperty(asking(isNew, assert.ok), QUIET)).rejects.toThrow(
+      /no longer runs as it did at first\. The\s+code\s+uses\s+state/,
+    );
+  });
+
+  test('does not reach the next run of a loaded scenario', async () => {
+    const file = writeSources({
+      'fresh.mjs': `
+        import { defineScenario } from 'faultlab';
+        let count = 0;
+        const seen = { list: [], set: new Set(), map: new Map([['a', 1]]) };
+        function use() {
+          const before = [count++, seen.list.length, seen.set.size, [...seen.map], seen.more];
+          seen.list.push(1), seen.set.add(1), seen.map.delete('a'), (seen.more = 1);
+          return JSON.stringify(before);
+        }
+        export default defineScenario({
+          name: 'fresh',
+          description: 'each run finds the initial values',
+          setup: (t) => t.addNode('s', (env) => env.serve({ use })),
+          async run(t) {
+            t.expect('is fresh', (await t.call('s', 'use', null)) === '[0,0,0,[["a",1]],null]');
+          },
+        });`,
+    });
+    const summary = await overSeeds(await loadScenario(file('fresh.mjs')), {
+      seeds: 3,
+      faults: [],
+    });
+
+    expect(summary.seeds).toBe(3);
+  });
+});
