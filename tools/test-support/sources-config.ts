@@ -1,9 +1,6 @@
 /** The settings with which Vitest runs a test on the sources, instead of the built package. */
-import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
-import { transformSync } from 'esbuild';
 import { normalizePath, type Alias } from 'vite';
 import { configDefaults, type ViteUserConfig } from 'vitest/config';
 import { folders } from '../../cli/folders.mjs';
@@ -12,15 +9,15 @@ const root = normalizePath(dirname(dirname(import.meta.dirname)));
 
 /**
  * The files that Node loads without Vite (see `hooks`). Examples need Vite's alias, and a
- * global setup runs in the main thread, which cannot load TypeScript by itself.
+ * global setup runs in the main thread, which has no hooks.
  */
 const native = new RegExp(
-  `^${root.replaceAll(/[^\w/]/g, String.raw`\$&`)}/` +
+  `^${RegExp.escape(root)}/` +
     '(?!tools/viewer/|examples/|tools/go/testing/node-temporary)' +
     String.raw`(${folders().join('|')})/.*(?<!\.test)\.ts$`,
 );
 
-/** The arguments that let a worker import TypeScript without Vite. */
+/** The arguments that prepare a worker to import TypeScript without Vite. */
 export const hooks: string[] = [
   `--import=${pathToFileURL(`${root}/tools/test-support/register-loader.mjs`).href}`,
 ];
@@ -48,13 +45,5 @@ export const sourcesConfig: ViteUserConfig = {
     execArgv: hooks,
     // Vite does not track natively loaded files, so rerun all watched tests if a source changes.
     forceRerunTriggers: [...configDefaults.forceRerunTriggers, '**/!(*.test).ts'],
-    // Map stack frames from the transformed code back to the sources.
-    onStackTrace(_error, frame) {
-      if (!native.test(frame.file)) return;
-      const source = readFileSync(frame.file, 'utf8');
-      const { map } = transformSync(source, { loader: 'ts', sourcemap: 'external' });
-      const at = originalPositionFor(new TraceMap(map), frame);
-      if (at.line !== null) Object.assign(frame, { line: at.line, column: at.column + 1 });
-    },
   },
 };
