@@ -124,7 +124,7 @@ const PROGRAMS: readonly ProgramRow[] = [
     topic: 'check',
     title: 'a watched field that no node shows',
     scope: 'set',
-    message: /reads the field "size", but no node passed it to env\.show; correct the name/,
+    message: /no node passed "size" to env\.show, although a check reads it; correct the name/,
     wrong: withField("invariants: [{ name: 'i', watches: ['size'], check() {} }]"),
     right: {
       ...withField("invariants: [{ name: 'i', watches: ['panic'], check() {} }]"),

@@ -67,7 +67,7 @@ function echoWith(args: string[]): Scenario {
       t.addNode('server', nodeProgram(file('echo.cjs'), { args, failOnUncaught: true }));
       t.addNode('client', nodeProgram(file('pinger.cjs')));
     },
-    run: (t) => t.sleep(200),
+    run: (t) => t.sleep(200).then(() => t.expect('no program has thrown', true)),
   });
 }
 
@@ -90,11 +90,9 @@ test('"all" terminates only programs that may crash, and a pass names what was o
   });
 
   expect(Object.keys(all.faults)).toEqual(expect.arrayContaining(['reset', 'terminate']));
-  expect(all.text).toContain('not tried: halfOpen (crashes that TCP peers miss);');
+  expect(all.text).toContain('not tried: halfOpen (crashes that TCP peers miss), kinds that');
   expect(some.faults).not.toHaveProperty('terminate');
-  expect(some.text).toContain(
-    'crash, halfOpen (crashes that TCP peers miss), terminate (SIGTERM); turn',
-  );
+  expect(some.text).toContain('crash, halfOpen (crashes that TCP peers miss), terminate (SIGTERM)');
 });
 
 test('only halfOpen finds a reader that never reconnects, and the timeline says why', async () => {
