@@ -42,7 +42,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests"
     expect(outcome).toMatchObject({ status: 'passed' });
   });
 
-  test('code in Go 1.27 runs as under go test, and testing/synctest is refused by name', async () => {
+  test('Go 1.27 runs as under go test, and testing/synctest is refused by name', async () => {
     const source = `package raft
       import ("testing"; "testing/synctest")
       func TestLanguage3A(t *testing.T) { checkLanguage() }

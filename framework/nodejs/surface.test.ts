@@ -101,7 +101,8 @@ const LIST_NAMES = String.raw`
   const propertiesOf = (object) =>
     object === null || object === Object.prototype
       ? {}
-      : { ...propertiesOf(Object.getPrototypeOf(object)), ...Object.getOwnPropertyDescriptors(object) };
+      : { ...propertiesOf(Object.getPrototypeOf(object)),
+          ...Object.getOwnPropertyDescriptors(object) };
   const namesOf = (object) => Object.keys(propertiesOf(object)).filter(isPublic);
   const methodsOf = (prototype, all = propertiesOf(prototype)) =>
     namesOf(prototype).filter((name) => typeof all[name].value === 'function');
@@ -110,9 +111,11 @@ const LIST_NAMES = String.raw`
     if (typeof value === 'function' && value.prototype)
       for (const name of methodsOf(value.prototype)) console.log(path + ' prototype ' + name);
     if (typeof value !== 'object' || Array.isArray(value) || depth === 0) return;
-    for (const name of namesOf(value)) list(path + ' ' + name, value[name], depth - 1);
+    for (const name of namesOf(value))
+      list(path + ' ' + name, value[name], depth - 1);
   };
-  for (const name of Object.getOwnPropertyNames(globalThis)) list('global ' + name, globalThis[name], 1);
+  for (const name of Object.getOwnPropertyNames(globalThis))
+    list('global ' + name, globalThis[name], 1);
   list('global crypto subtle', crypto.subtle, 1);
   for (const name of process.argv.slice(2)) list(name, process.getBuiltinModule(name), 1);
   await using handle = await process.getBuiltinModule('fs').promises.open(process.execPath);

@@ -3,7 +3,8 @@ import { ModelError } from './model-error.ts';
 /**
  * Encodes plain data as a string, so that two values get the same string if they have the same
  * content. The encoding is JSON with sorted keys, extended to distinguish `undefined`, `-0`, `NaN`
- * and bigints, and to cover bytes, dates and Temporal's values. The search uses it to compare states if the model has no `stateKey`.
+ * and bigints, and to cover bytes, dates and Temporal's values. The search uses it to compare
+ * states if the model has no `stateKey`.
  *
  * @throws TypeError for a Map, function or other class instance, whose content it cannot compare
  */

@@ -1,5 +1,5 @@
-// Prepares a thread to load the TypeScript sources without Vite. Vite wraps every imported name in a
-// getter, which makes simulations a third slower.
+// Prepares a thread to load the TypeScript sources without Vite. Vite wraps every imported name in
+// a getter, which makes simulations a third slower.
 
 import { enableCompileCache, registerHooks } from 'node:module';
 import { join } from 'node:path';

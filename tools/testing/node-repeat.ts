@@ -61,8 +61,7 @@ const allCounts = newCounts();
 
 function countsOf(keys: readonly object[]): RunCounts {
   return keys.reduce<RunCounts>(({ next }, key) => {
-    if (!next.has(key)) next.set(key, newCounts());
-    return next.get(key)!;
+    return next.getOrInsertComputed(key, () => newCounts());
   }, allCounts);
 }
 

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
-import { realTimeMs, ThreadTime } from '../../framework/loader/workers/node-thread-time.ts';
+import { realTimeMs } from '../../framework/loader/workers/node-thread-time.ts';
 import { SearchBudget } from './node-search-budget.ts';
 import { TestCall } from './node-test-runner.ts';
 
@@ -9,9 +9,7 @@ function budgetOf(
   durationMs: number | undefined,
   call: object,
 ): SearchBudget {
-  const budget = new SearchBudget(runs, durationMs, Object.assign(new TestCall(), call));
-  onTestFinished(() => budget.close());
-  return budget;
+  return new SearchBudget(runs, durationMs, Object.assign(new TestCall(), call));
 }
 
 const spend = (budget: SearchBudget): boolean => budget.spend({ events: 1 } as RunResult, false);
@@ -31,10 +29,10 @@ test("only the default search ends before the test's timeout, even under fake ti
 test.each([true, false])(
   "other tests' CPU time does not count (concurrent: %s)",
   (isConcurrent) => {
-    const clock = vi.spyOn(ThreadTime.prototype, 'look').mockReturnValue(2000);
+    const clock = vi.spyOn(SearchBudget.prototype, 'cpuMs').mockReturnValue(2000);
     const call = Object.assign(new TestCall(), { isConcurrent });
     const budget = new SearchBudget(undefined, 1000, call);
-    onTestFinished(() => (budget.close(), clock.mockRestore()));
+    onTestFinished(() => clock.mockRestore());
     call.waitedMs = realTimeMs();
 
     expect(spend(budget)).toBe(isConcurrent);
@@ -46,7 +44,6 @@ test.each([
   [100_000, 'the limit of events'],
 ])('a search whose runs have %d events says that it stopped at %s', (events, limit) => {
   const budget = new SearchBudget(undefined, undefined);
-  onTestFinished(() => budget.close());
 
   while (budget.spend({ events } as RunResult, false));
 
@@ -68,7 +65,7 @@ test.each([
   ['has most of its time left', undefined, 60_000, 2000, true],
   ['would end during their warm-up', undefined, 3000, 2000, false],
 ])('more threads for a search that %s', (_, runs, durationMs, usedMs, needsHelp) => {
-  const clock = vi.spyOn(ThreadTime.prototype, 'look').mockReturnValue(usedMs);
+  const clock = vi.spyOn(SearchBudget.prototype, 'cpuMs').mockReturnValue(usedMs);
   onTestFinished(() => clock.mockRestore());
   const budget = budgetOf(runs, durationMs, {});
 

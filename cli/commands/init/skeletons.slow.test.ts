@@ -64,18 +64,24 @@ describe('a skeleton', () => {
     expect(result!.reason).toContain(`lab ${part} is not implemented`);
   });
 
-  test.each(['raft', 'system', 'paxos'])('of %s declares console, but no timers', (kind) => {
-    const own = join(folder, `typed-${kind}`);
-    // The sources import Faultlab, which is not installed here.
-    const sources = writeSkeleton(kind, own).filter((name) => /(?<!\.d)\.ts$/.test(name));
-    for (const name of sources) rmSync(join(own, name));
-    writeFileSync(join(own, 'mine.ts'), "console.log('a', 1);\nsetTimeout(() => {}, 1);\n");
-    const tsc = packageFile('node_modules/typescript/bin/tsc');
+  test.each(['raft', 'system', 'paxos'])(
+    'of %s declares console and ES2026, but no timers',
+    (kind) => {
+      const own = join(folder, `typed-${kind}`);
+      // The sources import Faultlab, which is not installed here.
+      const sources = writeSkeleton(kind, own).filter((name) => /(?<!\.d)\.ts$/.test(name));
+      for (const name of sources) rmSync(join(own, name));
+      const source = `console.log(new Map().getOrInsert('a', Temporal.Duration.from({ days: 1 })));
+      using stack = new DisposableStack();
+      setTimeout(() => {}, 1);`;
+      writeFileSync(join(own, 'mine.ts'), source);
+      const tsc = packageFile('node_modules/typescript/bin/tsc');
 
-    const { stdout } = spawnSync(process.execPath, [tsc], { cwd: own, encoding: 'utf8' });
+      const { stdout } = spawnSync(process.execPath, [tsc], { cwd: own, encoding: 'utf8' });
 
-    expect(stdout.trim().split('\n')).toEqual([expect.stringContaining("name 'setTimeout'")]);
-  });
+      expect(stdout.trim().split('\n')).toEqual([expect.stringContaining("name 'setTimeout'")]);
+    },
+  );
 
   test.each(systemNames())('of %s is recognized, and fails with a hint', async (system) => {
     const own = join(folder, system);

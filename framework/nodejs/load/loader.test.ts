@@ -72,7 +72,8 @@ const MODULES: Readonly<Record<string, readonly [source: string, expected: strin
 
 const moduleFile = writeSources({
   ...mapValues(MODULES, ([source]) => source),
-  'dual.mjs': `const call = () => 'called'; export { call as 'module.exports' }; export const named = 1`,
+  'dual.mjs': `const call = () => 'called'; export { call as 'module.exports' };
+    export const named = 1`,
   'one.mjs': 'export const one = () => 1',
 });
 writeFileSync(moduleFile('next.wasm'), WASM);

@@ -9,11 +9,11 @@ import { FileHandle, ReadStream, takingHandles, WriteStream } from '../disk/file
 import { fileSystem } from '../disk/file-system.ts';
 import { exists, operations } from '../disk/operations.ts';
 import { inThreadPool } from '../disk/thread-pool.ts';
-import { Utf8Stream } from '../disk/utf8-stream.ts';
 import type { AnyFunction } from '../runtime/callbacks.ts';
 import { requireFunction } from '../runtime/errors.ts';
 import { simulateModule } from '../runtime/unsupported.ts';
 import { now } from '../runtime/date.ts';
+import { Utf8Stream } from './utf8-stream.ts';
 
 /** Returns a function that removes a temporary folder, even after a change of the directory. */
 function removing(path: unknown, rm: AnyFunction): () => unknown {

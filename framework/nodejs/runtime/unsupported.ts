@@ -82,8 +82,9 @@ export function unsupported(feature: string): () => never {
 
 /**
  * Returns a module with all the exports of the host's module `name`. An export comes from
- * `simulated` if it is there. Otherwise a function is unsupported, unless `pure` lists it, and so are
- * the functions of a nested object. A constant is copied. A function that a later Node.js adds therefore never reaches the real system.
+ * `simulated` if it is there. Otherwise a function is unsupported, unless `pure` lists it, and so
+ * are the functions of a nested object. A constant is copied. A function that a later Node.js adds
+ * therefore never reaches the real system.
  */
 export function simulateModule(
   name: string,

@@ -20,7 +20,7 @@ async function record(
   flows: string[];
   writes: Write[];
 }> {
-  const { code, map } = transformSync(source, { sourcemap: true, target: 'es2023', keepNames });
+  const { code, map } = transformSync(source, { sourcemap: true, target: 'node26', keepNames });
   const sites: CodeSite[] = [];
   const instrumented = instrument(code, new SiteTable(code, map, sites, () => 0));
   expect(instrumented.split('\n')).toHaveLength(code.split('\n').length);
@@ -60,6 +60,17 @@ test("the bundler's call that keeps a function's name is no step", async () => {
   expect(results).toEqual(['[1,"read"]', '[1,"read"]']);
   expect(steps.filter((step) => step.startsWith('1  read:'))).toEqual([]);
 });
+
+test.each(['getOrInsert(1, 2)', 'getOrInsertComputed(1, Number)'])(
+  '%s writes an entry',
+  async (call) => {
+    const { flows } = await record(`const rows = new Map();
+    rows.${call};
+    const result = rows.get(1);`);
+
+    expect(flows).toContain('3 reads rows[1] from 2');
+  },
+);
 
 test('a caught error does not quote the instrumented code', async () => {
   const { results } = await record(`var result; const f = (list) => [...list];
@@ -106,6 +117,11 @@ describe('instrumented code computes the same result', () => {
       'a bare return in an async generator': `const seen = []; async function* g() { return; }
         g().next().then(() => seen.push('g'));
         const result = Promise.resolve().then(() => seen.push('tick')).then(() => seen);`,
+      'using declarations': `const seen = [];
+        const at = (n) => ({ [Symbol.dispose]: () => seen.push(n) });
+        async function f() { using a = at(1), b = at(2); for (using c of [at(3)]) seen.push(4);
+          await using d = at(5); return seen.push(6); }
+        const result = f().then(() => seen);`,
       'optional chains': `let n = 0; const o = { f() { return this === o; } };
         const result = [o.a?.b.c, o.a?.[n++], o.a?.b(n++).c, (o?.f)(), delete o.a?.b, n];`,
       'for await with a label': `const seen = [];

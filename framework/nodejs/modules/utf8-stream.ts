@@ -1,8 +1,8 @@
 /** Simulates `fs.Utf8Stream` with the host's class, which can be given other file functions. */
 import host from 'node:fs';
-import { Timeout } from '../modules/timers.ts';
 import { validInteger } from '../runtime/errors.ts';
-import { streamFunctions } from './file-handle.ts';
+import { streamFunctions } from '../disk/file-handle.ts';
+import { Timeout } from './timers.ts';
 
 export class Utf8Stream extends host.Utf8Stream {
   constructor({ periodicFlush = 0, ...options }: host.Utf8StreamOptions = {}) {
