@@ -5,7 +5,7 @@ import { FailureNumbers, isSameFailure } from '../../framework/definitions/judge
 import { isAsExpected } from '../../framework/definitions/judge/result.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import { shrinkPlan, type ShrinkProgress } from '../../framework/harness/shrink/shrink-plan.ts';
-import { hangLoopMs, isLongHang } from '../../framework/harness/shrink/hang-loop.ts';
+import { hangLoop, isLongHang } from '../../framework/harness/shrink/hang-loop.ts';
 import { trialRunOf, type RunPlan } from '../../framework/harness/shrink/trial-run.ts';
 import { storedCheckName } from '../../framework/definitions/define/stored-check-names.ts';
 import { realTimeMs } from '../../framework/loader/workers/node-thread-time.ts';
@@ -89,7 +89,7 @@ export class DistinctFailures {
     const code = { ...this.code, repeat: false };
     const isEndless = check === storedCheckName('the run finishes');
     const traced = isLongHang(result) ? await tracedRunOf(scenario, failed, code) : undefined;
-    const loopMs = hangLoopMs(traced);
+    const loopMs = hangLoop(traced)?.ms;
     let eventsLeft = isEndless ? ENDLESS_SHRINK_EVENTS : SHRINK_EVENTS;
     let trial = failed;
     const run: RunPlan = async (candidate, { isReference = false, ...how }) => {

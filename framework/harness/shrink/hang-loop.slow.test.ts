@@ -4,11 +4,11 @@ import { defineScenario, type Scenario } from '../../definitions/define/scenario
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run } from '../run/run-plan.ts';
-import { hangLoopMs } from './hang-loop.ts';
+import { hangLoop } from './hang-loop.ts';
 import { shrinkPlan } from './shrink-plan.ts';
 import { trialRunOf, type RunPlan } from './trial-run.ts';
 
-const LIMIT_MS = 80_000;
+const LIMIT_MS = 30_000;
 
 /** Returns a scenario whose client polls until the server's `ask` returns true. */
 function polled(server: (env: Env) => () => unknown): Scenario {
@@ -34,7 +34,7 @@ async function hang(
   const plan = { ...makePlan(scenario, '1'), faults };
   const run = await runPlan(scenario, plan, { host: nodeHost(), trace });
   expect(run.result.simMs).toBe(LIMIT_MS);
-  return { ...run, loopMs: hangLoopMs({ ...run, trace: trace.toColumns() }) };
+  return { ...run, loopMs: hangLoop({ ...run, trace: trace.toColumns() })?.ms };
 }
 
 describe('the part of a hang that is repeated', () => {
@@ -58,7 +58,7 @@ describe('the part of a hang that is repeated', () => {
   });
 
   test('is the whole run if something new happens late', async () => {
-    const late = polled((env) => () => (env.monotonic() < 50_000 ? 'a' : 'b'));
+    const late = polled((env) => () => (env.monotonic() < 20_000 ? 'a' : 'b'));
 
     expect((await hang(late)).loopMs).toBeUndefined();
   });
