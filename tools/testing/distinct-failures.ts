@@ -1,4 +1,5 @@
 import { ours } from '../../framework/definitions/define/implementation.ts';
+import type { Plan } from '../../framework/definitions/define/plan.ts';
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { aimedEntries } from '../../framework/definitions/define/tolerance.ts';
 import { FailureNumbers, isSameFailure } from '../../framework/definitions/judge/failure-key.ts';
@@ -11,6 +12,8 @@ import { storedCheckName } from '../../framework/definitions/define/stored-check
 import { realTimeMs } from '../../framework/loader/workers/node-thread-time.ts';
 import { visible } from '../../framework/report/fold.ts';
 import { counted } from '../../framework/report/text/run.ts';
+import type { TracedFailure } from '../../framework/explain/timeline/timeline.ts';
+import { Trace } from '../../sim/index.ts';
 import { isAbandoned } from './node-repeat.ts';
 import { printNow, type InCall } from './node-test-runner.ts';
 import type { CodeUnderTest } from './node-code-under-test.ts';
@@ -92,10 +95,14 @@ export class DistinctFailures {
     const loopMs = hangLoop(traced)?.ms;
     let eventsLeft = isEndless ? ENDLESS_SHRINK_EVENTS : SHRINK_EVENTS;
     let trial = failed;
+    const wholeRuns = new Map<Plan, Run & Partial<TracedFailure>>();
     const run: RunPlan = async (candidate, { isReference = false, ...how }) => {
       const chosen = isReference ? { ...code, implementation: ours } : code;
-      trial = await runInTest(scenario, candidate, chosen, how);
+      // The whole run that confirms a hang also provides the timeline of its report.
+      const trace = isReference || Object.keys(how).length > 0 ? undefined : new Trace();
+      trial = await runInTest(scenario, candidate, chosen, { ...how, trace });
       eventsLeft -= trial.result.events;
+      if (trace !== undefined) wholeRuns.set(candidate, { ...trial, trace: trace.toColumns() });
       return trialRunOf(trial);
     };
     const metOther = (): void => {
@@ -115,7 +122,8 @@ export class DistinctFailures {
     const isExhausted = (): boolean => eventsLeft < trial.result.events;
     const shrunk = await shrinkPlan(failure, { isStopped, isExhausted, seen: this.progress() });
     this.isCutShort ||= !shrunk.isMinimal && isExhausted();
-    const smallest = shrunk.runs === 1 ? failed : await runInTest(scenario, shrunk.plan, code);
+    const known = shrunk.runs === 1 ? failed : wholeRuns.get(shrunk.plan);
+    const smallest = known ?? (await runInTest(scenario, shrunk.plan, code));
     // The plan may pass if the code has state outside the simulation.
     return isSameFailure(smallest.result, result) ? smallest : failed;
   }

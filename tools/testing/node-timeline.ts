@@ -7,6 +7,7 @@ import { dumpTasks } from '../../framework/harness/job/dump-tasks.ts';
 import type { Job } from '../../framework/harness/job/job.ts';
 import type { Run, RunOptions } from '../../framework/harness/run/run-plan.ts';
 import { withConsoleIn } from '../../framework/harness/run/traced-console.ts';
+import { hangLoop } from '../../framework/harness/shrink/hang-loop.ts';
 import { TaskWatch } from '../../framework/loader/record/node-task-watch.ts';
 import { withoutLongLoop } from '../../framework/definitions/recording/settled-event.ts';
 import { longLoopText } from '../../framework/report/text/smaller-run.ts';
@@ -25,20 +26,21 @@ const WIDTH = 100;
 type TracedRun = TracedFailure & { readonly dump?: TaskDump | undefined };
 
 /**
- * Repeats a failed run in this process, with a trace. Undefined if it does not repeat. A stall that
- * the command cannot explain also gets its tasks.
+ * Repeats a failed run in this process, unless it has a trace. Undefined if it does not repeat. A
+ * stall that the command cannot explain also gets its tasks.
  */
 export async function tracedRunOf(
   scenario: Scenario,
-  { plan, result, isKnownToCommand }: Run & Partial<ScenarioRun>,
+  failed: Run & Partial<ScenarioRun & TracedFailure>,
   options: RunScenarioOptions,
   attach?: RunOptions['attach'],
 ): Promise<TracedRun | undefined> {
+  const { plan, result, isKnownToCommand } = failed;
   if (scenario.once === true || result.verdict === 'pass' || isAbandoned(result)) return undefined;
   const trace = new Trace();
-  const again = await runInTest(scenario, plan, options, { trace, attach });
+  const again = failed.trace ? failed : await runInTest(scenario, plan, options, { trace, attach });
   if (identityOf(again.result) !== identityOf(result)) return undefined;
-  const traced = { ...again, trace: trace.toColumns() };
+  const traced = { ...again, trace: failed.trace ?? trace.toColumns() };
   if (result.class !== 'liveness' || isKnownToCommand !== false) return traced;
   const bundles = bundlesOf(scenario, ...partsOf(options));
   const mapStack = (stack: string): string => bundles.reduce((s, one) => one.mapStack(s), stack);
@@ -50,7 +52,8 @@ export async function tracedRunOf(
     );
     return { ...done, tasks: watch.tasks };
   };
-  return { ...traced, dump: await dumpTasks({ run }, withoutLongLoop(traced)) };
+  const lastEvent = withoutLongLoop(traced).lastEvent ?? hangLoop(traced)?.event;
+  return { ...traced, dump: await dumpTasks({ run }, { ...traced, lastEvent }) };
 }
 
 /** Returns the tasks and the timeline of a result of {@link tracedRunOf}. That needs no command. */
