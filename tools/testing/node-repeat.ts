@@ -76,6 +76,11 @@ export interface RepeatOptions {
   readonly call: object | undefined;
 }
 
+/** Returns false if an option, the environment or a debugger rules out the repetition of a run. */
+export function mayRepeat(repeat: boolean | undefined): boolean {
+  return repeat ?? (process.env['FAULTLAB_REPEAT'] !== '0' && !isDebugged());
+}
+
 /**
  * Runs a plan, and sometimes runs it again. If the second run differs, or uses a real timer, file
  * or socket, the result is a leak.
@@ -95,10 +100,9 @@ export async function runRepeatably(
   const isSampled = own.runs++ % REPEAT_EVERY === 0;
   // A node that waits for a real timer looks as if it were stuck.
   const isSuspect = own.hasDiffered || check === 'deadlock';
-  const mayRepeat = repeat ?? (process.env['FAULTLAB_REPEAT'] !== '0' && !isDebugged());
   if (call !== undefined && own.first?.call !== call && isAsExpected(first.result))
     own.first = { call, result: first.result, repeat: () => execute(true) };
-  if (!mayRepeat) return first;
+  if (!mayRepeat(repeat)) return first;
   const earlier = own.first?.call === call ? own.first : undefined;
   if (earlier !== undefined && !isAsExpected(first.result) && (await hasChanged(earlier)))
     return {

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Env } from '../../sim/index.ts';
 import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
 import type { Task } from '../../framework/definitions/recording/task.ts';
+import './matchers.ts';
 import { timelineOf, tracedRunOf } from './node-timeline.ts';
 import { overSeeds } from './over-seeds.ts';
 import { runScenario } from './run-scenario.ts';
@@ -138,6 +139,12 @@ test('a report has the stuck tasks first, and the polling ones on one line', asy
         String.raw` +Polling: c0 in .*node-timeline.slow.test.ts:${lineOf('pause')}\n`,
     ),
   );
+});
+
+test('the matcher shows the tasks of a run from runScenario', async () => {
+  const run = await runScenario(stalled(never), 1, { repeat: true });
+
+  expect(() => expect(run).toPass()).toThrow(new RegExp(`:${lineOf('never')}\\n +waits for`));
 });
 
 test('a report says in one line that the tasks are unknown, and keeps its timeline', async () => {
