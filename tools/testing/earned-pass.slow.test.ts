@@ -1,9 +1,11 @@
 /** Tests the library's rules that keep a test from passing what it has not tested. */
 import assert from 'node:assert';
+import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
 import { writeSources } from '../../framework/nodejs/testing/run-sources.ts';
-import { loadScenario, overSeeds, runScenario, testProperty } from './index.ts';
+import { familyOf } from './failure-family.ts';
+import { loadScenario, overSeeds, plans, runScenario, testProperty } from './index.ts';
 import { asWholeTest } from './whole-test.ts';
 
 const QUIET = { seed: 1, runs: 30, regressions: false, quiet: true } as const;
@@ -46,6 +48,15 @@ test('a test must read the result of a failed run, but not of one that has passe
   );
   expect(await asWholeTest(async () => (await runScenario(wrong, 1)).result.verdict)).toBe('crash');
   expect(await asWholeTest(async () => (await runScenario(right, 1)).history)).toEqual([]);
+});
+
+test('the copy of a failed run stays in the family of its generated plan', async () => {
+  const scenario = asking(() => 0, assert.ok);
+  const hasFamily = fc.property(plans(scenario), async (plan) => {
+    expect(familyOf(await runScenario(scenario, plan))).toBeDefined();
+  });
+
+  await fc.assert(hasFamily, { seed: 1, numRuns: 1 });
 });
 
 test('the faults of an option need no id', async () => {

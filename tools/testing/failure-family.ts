@@ -28,7 +28,8 @@ export function recordOutcome(
 ): (() => void) | undefined {
   const family = families.get(plan);
   if (family === undefined || isAsExpected(run.result)) return undefined;
-  families.set(run, family);
+  // A test gets a copy of the run, but the same result.
+  families.set(run.result, family);
   const number = family.numbers.of(run.result);
   const first = (family.first ??= { plan, failures: new Set() });
   if (first.plan === plan) first.failures.add(number);
@@ -36,8 +37,8 @@ export function recordOutcome(
 }
 
 /** Returns the family of a failing run, if its plan came from `keepingFailure`. */
-export function familyOf(run: object): Family | undefined {
-  return families.get(run);
+export function familyOf(run: { readonly result: RunResult }): Family | undefined {
+  return families.get(run.result);
 }
 
 /** Makes a generated plan the first of a new family. */
