@@ -19,7 +19,8 @@ const quiet = defineScenario({
     t.addNode('n', (env) => {
       const { isRight, rules } = t.layers(env);
       env.log(rules.name(env.id));
-      if (!isRight() || rules.isLate()) env.setTimer(1, () => t.expect('right', false, () => 'no'));
+      const holds = isRight() && !rules.isLate();
+      env.setTimer(1, () => t.expect('right', holds, () => 'no'));
     });
     t.count('clients', t.params.clients);
   },

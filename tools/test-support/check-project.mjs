@@ -35,8 +35,7 @@ assert.match(npx('vitest run --project imported --reporter default'), /regressio
 // Only loaded files run faults in this project, and only an imported one prints a receipt.
 const passed = npx('vitest run --project loaded --coverage --reporter default');
 assert.match(passed, /vi\.mock of prices\.js does not apply to the code that loadScenario/);
-assert.doesNotMatch(passed, /shop: not checked/);
-assert.match(passed, /audit: not checked: .* node:assert .* is not counted as a check/);
+assert.doesNotMatch(passed, /(shop|audit): (not checked|a run passed, but)/);
 const [shop] = /SF:shop\.js\n[^]*?end_of_record/.exec(readFileSync('coverage/lcov.info', 'utf8'));
 assert.deepEqual(shop.match(/^DA:\d+,0$/gm), ['DA:8,0']);
 assert.match(shop, /^BRDA:7,\d+,0,0$/m);

@@ -8,9 +8,9 @@ test('each order is charged once', async () => {
   expect(await testProperty(scenario, { runs: 30, seed: 1 })).toMatchObject({ runs: 30 });
 });
 
-test('an import of node:assert does not count as a check', async () => {
+test('an import of node:assert counts as a check', async () => {
   const scenarios = [audit, await loadScenario('audit.scenario.js')];
-  for (const one of scenarios) expect((await runScenario(one, 1)).result.unchecked).toHaveLength(1);
+  for (const one of scenarios) expect((await runScenario(one, 1)).result.unmet).toBeUndefined();
 });
 
 test('a feature that needs the runner is refused', async () => {

@@ -14,8 +14,8 @@ test('a mock applies to imported code, and an assertion counts if it runs', asyn
   );
 
   expect(receipt('a')).toBe('a: 1 coins');
-  expect([result.verdict, result.unchecked]).toEqual(['pass', undefined]);
-  expect(unchecked.result.unchecked).toHaveLength(1);
+  expect([result.verdict, result.unmet]).toEqual(['pass', undefined]);
+  expect(unchecked.result.unmet).toEqual([expect.stringContaining('no check was evaluated')]);
 });
 
 test('fake timers and spies change no result', async () => {
