@@ -52,8 +52,7 @@ async function debug(...words: string[]): Promise<Outcome & { pauses: Pause[] }>
   });
   const url = await Promise.race([listening, done]);
   if (typeof url !== 'string') return { ...url, pauses: [] };
-  const flags = 'WebSocket' in globalThis ? [] : ['--experimental-websocket'];
-  const { stdout } = await promisify(execFile)(process.execPath, [...flags, CLIENT, url]);
+  const { stdout } = await promisify(execFile)(process.execPath, [CLIENT, url]);
   const lines = stdout.split('\n').filter((line) => line !== '');
   return { ...(await done), pauses: lines.map((line) => JSON.parse(line) as Pause) };
 }
