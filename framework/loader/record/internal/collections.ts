@@ -35,6 +35,12 @@ export function accessOf(receiver: unknown, method: string | undefined): Access 
   return isKeyed ? KEYED.get(method) : undefined;
 }
 
+/** Returns true if a call of `getOrInsert` or `getOrInsertComputed` will only read the entry. */
+export function findsEntry(receiver: unknown, method: string | undefined, key: unknown): boolean {
+  const isInserting = method?.startsWith('getOrInsert') === true && types.isMap(receiver);
+  return isInserting && Map.prototype.has.call(receiver, key);
+}
+
 /** Matches the methods of an array that call their argument with each element in order. */
 const VISITING = /^(every|some|find|findIndex|filter|map|flatMap|forEach)$/;
 

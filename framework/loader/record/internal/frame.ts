@@ -11,7 +11,7 @@ import { isPlainPromise, UNREADABLE } from '../../../common/introspection.ts';
 import { captureValue } from '../../../common/value-text.ts';
 import type { CodeSite, Write } from '../../../definitions/recording/recording.ts';
 import { prepareChange } from './collection-change.ts';
-import { accessOf, entryOf, visitedElement, type Access } from './collections.ts';
+import { accessOf, entryOf, findsEntry, visitedElement, type Access } from './collections.ts';
 import { restoreMessage } from './error-messages.ts';
 import { Call, COMPARE, targetOf } from './operands.ts';
 import type { Binding, Named, Operand, PrivateReader, Slot, Target } from './operands.ts';
@@ -352,6 +352,7 @@ export class Frame {
     call.event = recorder.log.event;
     call.outer = recorder.call;
     recorder.call = call;
+    if (findsEntry(call.receiver, call.method, args[0])) call.access = 'lookup';
     if (call.access !== undefined && call.access !== 'lookup')
       this.prepareChange(call, call.access);
     if (isStep) this.remember(call.site, { step: this.stepOfCall(call), value: undefined });

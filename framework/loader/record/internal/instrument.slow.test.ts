@@ -62,13 +62,14 @@ test("the bundler's call that keeps a function's name is no step", async () => {
 });
 
 test.each(['getOrInsert(1, 2)', 'getOrInsertComputed(1, Number)'])(
-  '%s writes an entry',
+  '%s writes only a new entry',
   async (call) => {
     const { flows } = await record(`const rows = new Map();
     rows.${call};
+    rows.${call};
     const result = rows.get(1);`);
 
-    expect(flows).toContain('3 reads rows[1] from 2');
+    expect(flows).toContain('4 reads rows[1] from 2');
   },
 );
 
