@@ -64,8 +64,9 @@ test('a worker reads nothing through a manifest whose chunk names were changed',
     }
   }
   const layers: Partial<LambdaLayers> = { makeOrigin: (...args) => new SwappingOrigin(...args) };
-  const { history } = await runScenario(scenarioOf('lambda/shared-base'), 1, { layers });
+  const { history, result } = await runScenario(scenarioOf('lambda/shared-base'), 1, { layers });
 
+  expect(result.verdict).toBe('violation');
   expect(history.at(-1)!.output).toEqual({ error: 'chunk 0 cannot be read' });
 });
 
