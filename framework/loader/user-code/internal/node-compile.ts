@@ -33,6 +33,13 @@ import type { Entry } from '../layer-files.ts';
 import { UserCodeError } from '../../../common/user-code-error.ts';
 import type { Bundle as NodeBundle } from '../../../nodejs/load/bundle.ts';
 import { checkoutVersion } from '../node-checkout.ts';
+import {
+  harnessModules,
+  labSources,
+  recordedFilesOf,
+  rejectSecondSimulator,
+  runningHarness,
+} from './node-clone-imports.ts';
 
 /** The folders of the package that contain implementations of the labs and systems. */
 const OWN_FOLDERS = ['dist', 'examples', 'systems', 'mapreduce', 'kvsrv', 'raft', 'shardkv'];
@@ -55,26 +62,26 @@ const NEEDS_NODE = /^(Could not resolve|No loader is configured)/;
 export async function compile(
   entry: Entry,
   name: string,
-  modules: UserModules,
+  named: UserModules,
   options: CompileOptions,
 ): Promise<CompiledCode> {
   const maySimulate = !options.isStrict && options.edit === undefined;
+  // Like the built labs, bundled ones get no simulated Node.js, so their globals must not count.
+  const addsLabs = maySimulate && options.includesLabs === true;
+  const own = addsLabs ? { ...options, includesLabs: false } : options;
   try {
-    const plain = await cachedBundle(entry, modules, options, maySimulate).catch(
-      (error: unknown) => {
-        if (
-          maySimulate &&
-          errorsOf(error).some(
-            ({ detail, text }) => detail === NODE_IMPORT || NEEDS_NODE.test(text),
-          )
-        )
-          return;
-        throw error;
-      },
-    );
-    return plain === undefined || (maySimulate && usesNode(plain.code))
-      ? await compileForNode(entry, name, modules)
-      : await compilePlain(entry, plain, name, modules);
+    const plain = await cachedBundle(entry, named, own, maySimulate).catch((error: unknown) => {
+      if (
+        maySimulate &&
+        errorsOf(error).some(({ detail, text }) => detail === NODE_IMPORT || NEEDS_NODE.test(text))
+      )
+        return;
+      throw error;
+    });
+    if (plain === undefined || (maySimulate && usesNode(plain.code)))
+      return await compileForNode(entry, name, named);
+    const whole = addsLabs ? await cachedBundle(entry, named, options, false) : plain;
+    return await compilePlain(entry, whole, name, { ...harnessModules(whole.imported), ...named });
   } catch (error) {
     // V8 rejects some code that esbuild accepts, such as very deeply nested expressions.
     if (error instanceof RangeError || error instanceof SyntaxError)
@@ -110,6 +117,7 @@ async function compileForNode(
   const key = JSON.stringify([file, source]);
   const built = bundles?.forNode.get(key) ?? bundleFile(file, { source });
   bundles?.forNode.set(key, built);
+  rejectSecondSimulator(name, built.files);
   const compiled = new CompiledBundle(built);
   const { code, map, notes, external } = compiled.bundle;
   const imported = external.filter((module) => HOST_MODULE.test(module));
@@ -146,7 +154,7 @@ export async function withBundleCache<T>(cache: BundleCache, load: () => Promise
 }
 
 const cachedBundle: typeof bundle = async (entry, modules, options, marksGlobals) => {
-  const key = JSON.stringify([entry, options.edit, marksGlobals]);
+  const key = JSON.stringify([entry, options.edit, options.includesLabs, marksGlobals]);
   const built = bundles?.plain.get(key) ?? (await bundle(entry, modules, options, marksGlobals));
   bundles?.plain.set(key, built);
   return built;
@@ -167,8 +175,10 @@ async function bundle(
       ...entryOptions(file, source),
       ...bundleOptions(folder, marksGlobals),
       plugins: [
+        ...(includesLabs ? [labSources] : []),
         resolution(Object.keys(modules), (path) => builtinModules.includes(path)),
         runningCore(folder, includesLabs),
+        runningHarness,
         ...(edit === undefined ? [] : [editing(file, edit)]),
       ],
     },
@@ -178,7 +188,8 @@ async function bundle(
     throw error;
   });
   reportBuildInputs(folder, { metafile: built.metafile });
-  return { ...bundleOf(built, folder), notes: built.notes };
+  const recordedFiles = recordedFilesOf(Object.keys(built.metafile.inputs), folder);
+  return { ...bundleOf(built, folder), notes: built.notes, recordedFiles };
 }
 
 /**

@@ -5,7 +5,6 @@
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { posix, relative, resolve, sep } from 'node:path';
 import { build, type Metafile, type Plugin } from 'esbuild';
 import { nodeScriptRunner } from '../../../nodejs/load/bundle-script.ts';
@@ -18,6 +17,7 @@ import { commandSources } from '../../../common/node-clone.ts';
 import { packageFile } from '../../../common/node-package-file.ts';
 import type { ReferenceSource } from '../bind-fixture.ts';
 import { bundleOf, bundleOptions, compileBundle, errorsOf, type UserModules } from '../compile.ts';
+import { sharedModules } from './node-clone-imports.ts';
 import { readLayer } from './node-layer-files.ts';
 import { sourcesBeside } from '../node-user-code.ts';
 import { UserCodeError } from '../../../common/user-code-error.ts';
@@ -37,8 +37,7 @@ export async function loadReferenceSource(
   bugPack: Pack = pack,
 ): Promise<ReferenceSource> {
   const root = packageFile('.');
-  // cli/build/command.mjs generates this entry point next to the running script.
-  const modules = createRequire(import.meta.url)('./shared-modules.js') as UserModules;
+  const modules = sharedModules();
   const contents = [pack, bugPack].map(({ file }) => `export * from './${file}';`).join('');
   const built = await build({
     ...bundleOptions(root, false),

@@ -1,0 +1,54 @@
+/** Loads a scenario file again with the sources of a clone's labs, so that a replay records them. */
+import { resolve } from 'node:path';
+import { commandSources } from '../../common/node-clone.ts';
+import type { Implementation } from '../../definitions/define/implementation.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
+import type { LoadedFixture } from './bind-fixture.ts';
+import type { UserModules } from './compile.ts';
+import { fromRoot, isHelper } from './internal/node-clone-imports.ts';
+import { compile } from './internal/node-compile.ts';
+import { LABS } from './node-checkout.ts';
+import { sourcesBeside, userFile } from './node-user-code.ts';
+import { userCodeOf, type UserCode } from './user-code.ts';
+
+/**
+ * Returns undefined unless the command of a clone runs a scenario file that imports a lab. Other
+ * runs use the built labs, which need not be bundled.
+ * @param scenarioIn returns the scenario of the file, as the fixture runs it
+ */
+export async function labSourceLoader(
+  file: UserCode | undefined,
+  isStrict: boolean,
+  modules: UserModules,
+  scenarioIn: (code: UserCode) => Scenario,
+  implementation: Implementation,
+): Promise<LoadedFixture['loadReferenceSource']> {
+  if (file === undefined || commandSources() === undefined) return undefined;
+  if (!(await runsLab(file, modules))) return undefined;
+  return async () => {
+    const entry = { file: userFile(file.name) };
+    const options = { edit: undefined, isStrict, includesLabs: true };
+    const compiled = await compile(entry, file.name, modules, options);
+    const code = userCodeOf(compiled, file.name, sourcesBeside(entry.file));
+    code.watchVariables?.();
+    return {
+      mapStack: code.mapStack,
+      lowerLayer: undefined,
+      files: code.files!()
+        .map((one) => fromRoot(resolve(one)))
+        .filter((one) => !isHelper(one)),
+      evaluate: () => ({ scenario: scenarioIn(code), implementation }),
+    };
+  };
+}
+
+/** Returns true if a file uses a function of a lab, other than one that defines an invariant. */
+async function runsLab({ faultlabImports = [] }: UserCode, modules: UserModules): Promise<boolean> {
+  const used = faultlabImports.filter((name) => !name.endsWith('Invariant'));
+  for (const lab of LABS) {
+    const exported = await modules[`faultlab/${lab}`]!({ code: '', folder: '' });
+    if (used.some((name) => typeof (exported as Record<string, unknown>)[name] === 'function'))
+      return true;
+  }
+  return false;
+}
