@@ -80,7 +80,8 @@ function isShown({ status, client }: HistoryLine): boolean {
 
 /** A put that has returned ErrMaybe becomes pending if the network delivers a request late. */
 function isUncertain({ status, output }: HistoryLine): boolean {
-  return status === 'pending' || (output as { err?: unknown } | undefined)?.err === 'ErrMaybe';
+  const code = (output as { err?: unknown } | undefined)?.err ?? output;
+  return status === 'pending' || code === 'ErrMaybe';
 }
 
 function frozen<T>(value: T): T {

@@ -1,7 +1,6 @@
 /** The neighbours of a test in the key/value labs, which get and put, or take locks. */
 import type { ClerkOptions, KvClerk } from '../../kvsrv/index.ts';
 import type { Env, Random } from '../../sim/index.ts';
-import { addKvClient, drawKvOperations } from '../../framework/authoring/workload/versioned-kv.ts';
 import { drawClients, patienceSettings } from '../../framework/definitions/define/clients.ts';
 import type { ClientPlan, Decisions } from '../../framework/definitions/define/plan.ts';
 import type { DrawStream } from '../../framework/definitions/define/scenario.ts';
@@ -19,6 +18,7 @@ import {
 } from '../driven/neighbours.ts';
 import { drawKvChaos } from './chaos-plan.ts';
 import { drawHolds, holdInTurn, holdIntent } from './hold-in-turn.ts';
+import { addKvClient, drawKvOperations } from './workload.ts';
 
 /** The number of neighbours that only get and put. Any further ones have a lab's other work. */
 export const PLAIN_NEIGHBOURS = 3;

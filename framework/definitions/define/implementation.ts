@@ -15,6 +15,8 @@ export interface Implementation {
   readonly isSlow?: boolean | undefined;
   /** True if the code is the reference implementation with a known bug. */
   readonly isKnownBug?: boolean | undefined;
+  /** True if the code is the labs of the running clone, loaded again for each incarnation. */
+  readonly isClonesLabs?: boolean | undefined;
   /** Returns the paths of the code's source files, if it was loaded from files. */
   readonly files?: (() => readonly string[]) | undefined;
   /** Evaluates the code with fresh module state. Called once per incarnation of each node. */

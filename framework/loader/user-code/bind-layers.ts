@@ -55,7 +55,14 @@ export function bindLayers(
     return Object.fromEntries(layers) as Exports;
   };
   const files = (): readonly string[] => code.files?.() ?? [];
-  return { name: code.name, isSlow: code.isSlow, files, evaluate, remarks };
+  return {
+    name: code.name,
+    isSlow: code.isSlow,
+    isClonesLabs: code.isClonesLabs,
+    files,
+    evaluate,
+    remarks,
+  };
 }
 
 /**

@@ -80,5 +80,6 @@ async function bundleLabs(source: string, modules: UserModules): Promise<UserCod
   const entry = { file: packageFile('<stdin>'), source };
   // Like the built labs, this bundle gets no simulated Node.js.
   const options = { edit: undefined, isStrict: true, includesLabs: true };
-  return userCodeOf(await compile(entry, NAME, modules, options), NAME, sourcesBeside(entry.file));
+  const compiled = await compile(entry, NAME, modules, options);
+  return { ...userCodeOf(compiled, NAME, sourcesBeside(entry.file)), isClonesLabs: true };
 }
