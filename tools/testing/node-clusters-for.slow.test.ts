@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { checkProperty } from '../test-support/check-property.ts';
 import { schedules } from '../../framework/definitions/define/world-choices.ts';
-import { BODIES, type Lab } from '../bench/property-bodies.ts';
+import { BODIES, type Lab } from './property-bodies.ts';
 import { ClusterFailed, clustersFor, withCluster, type ClusterOptions } from './labs.ts';
 
 const LABS = Object.keys(BODIES) as Lab[];
@@ -57,7 +57,7 @@ describe('clustersFor', () => {
     expect(counterexample![0].neighbours).toBeGreaterThan(3);
   });
 
-  test('gives a small counterexample that fails when pasted, and names the neighbours', async () => {
+  test('gives a counterexample that fails when pasted, and names the neighbours', async () => {
     const property = fc.property(clustersFor('kvraft', { bug: 'K13' }), BODIES.kvraft);
     const { counterexample } = await checkProperty(property, { seed: 1 });
     const pasted = JSON.parse(JSON.stringify(counterexample![0])) as ClusterOptions;

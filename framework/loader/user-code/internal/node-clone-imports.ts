@@ -19,7 +19,7 @@ const SHARED = 'faultlab/shared/';
 /** Matches the name under which a lab is imported from the package. */
 const LAB_MODULE = new RegExp(`^faultlab/(${LABS.join('|')})$`);
 
-/** Returns the modules that the labs and their scenarios import. Only a clone's command has them. */
+/** Returns the modules that the labs' scenarios import. Only a clone's command has them. */
 export function sharedModules(): UserModules {
   // cli/build/command.mjs generates this entry point next to the running script.
   return commandSources()

@@ -1,15 +1,15 @@
-/** Loads a scenario file again with the sources of a clone's labs, so that a replay records them. */
+/** Loads a scenario file again with a clone's lab sources, so that a replay records them. */
 import { resolve } from 'node:path';
-import { commandSources } from '../../common/node-clone.ts';
-import type { Implementation } from '../../definitions/define/implementation.ts';
-import type { Scenario } from '../../definitions/define/scenario.ts';
-import type { LoadedFixture } from './bind-fixture.ts';
-import type { UserModules } from './compile.ts';
-import { fromRoot, isHelper } from './internal/node-clone-imports.ts';
-import { compile } from './internal/node-compile.ts';
-import { LABS } from './node-checkout.ts';
-import { sourcesBeside, userFile } from './node-user-code.ts';
-import { userCodeOf, type UserCode } from './user-code.ts';
+import { commandSources } from '../../../common/node-clone.ts';
+import type { Implementation } from '../../../definitions/define/implementation.ts';
+import type { Scenario } from '../../../definitions/define/scenario.ts';
+import type { LoadedFixture } from '../bind-fixture.ts';
+import type { UserModules } from '../compile.ts';
+import { fromRoot, isHelper } from './node-clone-imports.ts';
+import { compile } from './node-compile.ts';
+import { LABS } from '../node-checkout.ts';
+import { sourcesBeside, userFile } from '../node-user-code.ts';
+import { userCodeOf, type UserCode } from '../user-code.ts';
 
 /**
  * Returns undefined unless the command of a clone runs a scenario file that imports a lab. Other

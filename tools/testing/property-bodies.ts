@@ -1,6 +1,6 @@
 /** A property of three to five calls for each lab, which knows nothing of any bug. */
 import assert from 'node:assert/strict';
-import { withCluster, type ClusterOptions } from '../testing/labs.ts';
+import { withCluster, type ClusterOptions } from './labs.ts';
 
 export type Lab = 'mapreduce' | 'kv' | 'raft' | 'kvraft' | 'shardkv';
 
