@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Env } from '../../sim/index.ts';
 import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
 import type { Task } from '../../framework/definitions/recording/task.ts';
+import { withCluster } from './labs.ts';
 import './matchers.ts';
 import { timelineOf, tracedRunOf } from './node-timeline.ts';
 import { overSeeds } from './over-seeds.ts';
@@ -145,6 +146,17 @@ test('the matcher shows the tasks of a run from runScenario', async () => {
   const run = await runScenario(stalled(never), 1, { repeat: true });
 
   expect(() => expect(run).toPass()).toThrow(new RegExp(`:${lineOf('never')}\\n +waits for`));
+});
+
+test("withCluster shows the tasks of a test's own clerk", async () => {
+  const get = async (): Promise<never> => {
+    for (;;) await never(); // clerk
+  };
+  const layers = { makeKvClerk: () => ({ get, put: get }) };
+
+  await expect(
+    withCluster('kv', { layers, clients: 1 }, (kv) => kv.clients[0]!.get('k')),
+  ).rejects.toThrow(new RegExp(`get \\S+:${lineOf('clerk')}\\b`));
 });
 
 test('a report says in one line that the tasks are unknown, and keeps its timeline', async () => {
