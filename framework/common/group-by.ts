@@ -1,1 +1,0 @@
-export { groupBy } from '../../porcupine-ts/group-by.ts';
