@@ -66,6 +66,18 @@ test('merged shards equal the unsharded sweep', async () => {
   expect(results('merged/lock/chaos/sweep.jsonl')).toEqual(results(`all/${FILE}`));
 });
 
+test('a merge whose table cannot be written can be repeated', async () => {
+  for (const i of [1, 2])
+    await on('full', `sweep kv/reliable-put --count 2 --jobs 1 --shard ${i}/2`);
+  const merge = 'report merge .faultlab --out merged --csv table.csv';
+  symlinkSync('/dev/full', path.join(root, 'full/table.csv'));
+  expect((await on('full', merge)).err).toContain('ENOSPC');
+
+  rmSync(path.join(root, 'full/table.csv'));
+  expect((await on('full', merge)).code).toBe(0);
+  expect(kept('full/table.csv')).toContain('kv/reliable-put');
+});
+
 test("the manual's merge reads the artifacts of shards that --bail has stopped", async () => {
   const doc = readFileSync(new URL('../../docs/sweeps.md', import.meta.url), 'utf8');
   const [merge] = /(?<=^npx faultlab )report merge .*/m.exec(doc)!;

@@ -109,6 +109,7 @@ export function mergeSweep(
   parts: readonly StoredSweep[],
   folder: string,
   reporter: Reporter,
+  onWritten?: (path: string) => void,
 ): { readonly path: string; readonly summary: SweepSummary } {
   const [{ header: first }] = parts as readonly [StoredSweep];
   const { shard: _shard, ...rest } = first;
@@ -132,6 +133,7 @@ export function mergeSweep(
     yield line({ summary });
   }
   writeFile(path, content(), { isNew: true });
+  onWritten?.(path);
   progress.end(summary, new Map());
   return { path, summary };
 }

@@ -27,27 +27,24 @@ export interface MergeOptions extends ReporterOptions {
 }
 
 /** `report merge <file...> --out DIR`: combines the shards of sweeps. */
-export function mergeReports(paths: readonly string[], options: MergeOptions): Promise<number> {
+export async function mergeReports(
+  paths: readonly string[],
+  options: MergeOptions,
+): Promise<number> {
   if (options.out === '') throw new UsageError('--out: the folder name is empty');
   checkWritableFolder(options.out);
-  return withSweepReporter(options, (reporter) => mergeSweeps(paths, options.out, reporter));
-}
-
-function mergeSweeps(paths: readonly string[], out: string, reporter: Reporter): number {
-  const codes: number[] = [];
   const written: string[] = [];
+  const merge = (parts: readonly StoredSweep[], reporter: Reporter): number =>
+    mergeSweep(parts, options.out, reporter, (path) => written.push(path)).summary.exitCode;
   try {
-    for (const parts of partsByScenario(storedSweeps(paths))) {
-      const { path, summary } = mergeSweep(parts, out, reporter);
-      written.push(path);
-      codes.push(summary.exitCode);
-    }
+    return await withSweepReporter(options, (reporter) =>
+      worstExitCode(partsByScenario(storedSweeps(paths)).map((parts) => merge(parts, reporter))),
+    );
   } catch (error) {
-    // Remove the files written so far, so that the command can be retried with the same folder.
+    // Remove the merged sweeps, so that the command can be repeated with the same folder.
     for (const path of written) rmSync(path);
     throw error;
   }
-  return worstExitCode(codes);
 }
 
 async function withSweepReporter(

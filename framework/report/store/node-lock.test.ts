@@ -1,8 +1,16 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { Lock } from './node-lock.ts';
 
 let root: string;
@@ -42,4 +50,28 @@ test.each([
   expect(Lock.isTaken(file)).toBe(true);
   expect(() => Lock.take(file)).toThrow(`is being written by process ${pid} on ${host}`);
   expect(readFileSync(`${file}.lock`, 'utf8')).toBe(`${pid} ${host}`);
+});
+
+test.each([hostname(), 'another-machine'])('an old lock from %s has expired', (host) => {
+  left(`${process.ppid} ${host}`);
+  utimesSync(`${file}.lock`, 0, Date.now() / 1000 - 31);
+
+  expect(Lock.isTaken(file)).toBe(false);
+  Lock.take(file).release();
+  expect(readdirSync(root)).toEqual([]);
+});
+
+test('an owner refreshes its lock, and leaves alone one that it has lost', () => {
+  vi.useFakeTimers({ toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const lock = Lock.take(file);
+  vi.advanceTimersByTime(60_000);
+  expect(lock.isHeld()).toBe(true);
+  expect(statSync(`${file}.lock`).mtimeMs).toBeCloseTo(Date.now(), -1);
+
+  left('1 another-machine');
+  vi.advanceTimersByTime(60_000);
+  expect(lock.isHeld()).toBe(false);
+  lock.release();
+  expect(readFileSync(`${file}.lock`, 'utf8')).toBe('1 another-machine');
 });

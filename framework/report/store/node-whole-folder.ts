@@ -48,9 +48,10 @@ export function writeFolder(folder: string, files: Iterable<readonly [string, Co
     const takeBack = (): void => {
       for (const name of movedEntries(path)) remove(join(path, name));
     };
+    let lock: Lock | undefined;
     makeFolder(hidden);
     try {
-      naming(folder, () => Lock.take(staged));
+      naming(folder, () => (lock = Lock.take(staged)));
       takeBack();
       remove(staged);
       makeFolder(staged);
@@ -62,6 +63,7 @@ export function writeFolder(folder: string, files: Iterable<readonly [string, Co
     } finally {
       if (!Lock.isTaken(staged)) {
         takeBack();
+        lock?.release();
         remove(hidden);
       }
     }
