@@ -87,7 +87,10 @@ export function formatValue(value: unknown): string {
   }
   if (Array.isArray(value)) return `[${value.map(formatValue).join(', ')}]`;
   if (typeof value !== 'string' || value.length <= TEXT_SHOWN) {
-    return value === undefined ? 'nothing' : JSON.stringify(value);
+    if (typeof value === 'bigint') return `${value}n`;
+    const withBigints = (_: string, item: unknown): unknown =>
+      typeof item === 'bigint' ? `${item}n` : item;
+    return value === undefined ? 'nothing' : JSON.stringify(value, withBigints);
   }
   const half = TEXT_SHOWN / 2;
   const ends = `${value.slice(0, half)} ... ${value.slice(-half)}`;

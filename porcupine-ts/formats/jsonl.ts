@@ -89,6 +89,8 @@ export class LineReader {
   private isFirst = true;
   /** True if the header names the model, whose inputs then have their keys in the right field. */
   private isOfRun = false;
+  /** True if a run has checked the lines with this built-in model, as they were recorded. */
+  private isAsRecorded = false;
   /** True if the first operation is a general one, in which case no line has been rewritten. */
   private startsGeneral: boolean | undefined;
   private firstNilLine: number | undefined;
@@ -111,9 +113,16 @@ export class LineReader {
     if (isFirst && isHeader(line)) {
       checkHeader(line);
       this.isOfRun = line.has('model') || line.has('scenario');
+      this.isAsRecorded = this.shapes !== undefined && line.fields['model'] === this.model.name;
     } else if (isAnnotationLine(line)) {
       const index = this.annotations.push(readAnnotationLine(line)) - 1;
       if (line.exact !== undefined) this.timestamps.ofAnnotation.set(index, line.exact);
+    } else if (this.isAsRecorded && !isFlat(line)) {
+      // The checker reads loose results itself, so the file gets the verdict of its run.
+      const read = readHistoryLine(line);
+      const problem = timestampProblem(read.operation);
+      if (problem !== undefined) throw line.error(problem);
+      return read;
     } else {
       const read = this.adapt?.(line, () => this.parse(line)) ?? this.parse(line);
       const { metadata, output } = read.operation;

@@ -19,6 +19,7 @@ import { makeFolder } from '../../common/node-make-folder.ts';
 import { runOrigin } from './node-run-origin.ts';
 import { Trace } from '../../../sim/index.ts';
 import { TRACE_FORMAT, type TraceHeader } from '../../definitions/files/trace-file.ts';
+import { historyJson } from '../history-json.ts';
 import { toJson } from '../json.ts';
 import { metricsFile } from '../export/metrics-json.ts';
 import { quoted } from '../shell-word.ts';
@@ -158,7 +159,7 @@ function writeRunFiles(folder: string, plan: Plan, report: JobReport, maxTraceMb
   write('plan.json', planText(plan));
   const { scenario, seed } = plan;
   const about = { format: 1, kind: 'history', scenario, seed, model, reading };
-  writeLines(join(folder, 'history.jsonl'), about, history);
+  writeLines(join(folder, 'history.jsonl'), jsonLines(about, history, historyJson));
   if (trace.level === 'off') removeStale(join(folder, TRACE));
   else if (!writeTrace(folder, plan, Trace.from(trace), maxTraceMb * 2 ** 20)) {
     const note =
@@ -184,7 +185,7 @@ export function writeTrace(
 ): boolean {
   const { level } = trace;
   const header: TraceHeader = { format: TRACE_FORMAT, kind: 'trace', level, scenario, seed };
-  return writeLines(join(folder, TRACE), header, trace, maxBytes);
+  return writeLines(join(folder, TRACE), jsonLines(header, trace), maxBytes);
 }
 
 /**
@@ -220,15 +221,10 @@ export function planHash(plan: unknown): string {
 }
 
 /** Writes JSON lines. If they exceed `maxBytes`, it removes the file and returns false. */
-function writeLines(
-  path: string,
-  header: object,
-  lines: Iterable<object>,
-  maxBytes = Infinity,
-): boolean {
+function writeLines(path: string, lines: Iterable<string>, maxBytes = Infinity): boolean {
   let bytes = 0;
   function* fitting(): Generator<string, undefined> {
-    for (const line of jsonLines(header, lines)) {
+    for (const line of lines) {
       bytes += Buffer.byteLength(line);
       if (bytes > maxBytes) throw new RangeError(`${path} is too large`);
       yield line;
@@ -244,9 +240,13 @@ function writeLines(
   }
 }
 
-function* jsonLines(header: object, lines: Iterable<object>): Generator<string, undefined> {
+function* jsonLines<T>(
+  header: object,
+  lines: Iterable<T>,
+  format: (line: T) => string = toJson,
+): Generator<string, undefined> {
   yield `${toJson(header)}\n`;
-  for (const line of lines) yield `${toJson(line)}\n`;
+  for (const line of lines) yield `${format(line)}\n`;
 }
 
 /**
