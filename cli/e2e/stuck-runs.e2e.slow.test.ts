@@ -90,6 +90,17 @@ test.each([
   },
 );
 
+test('a call that cannot be interrupted is reported before it returns', async () => {
+  const setup = `t.addClient('c0', async () => void new Array(2 ** 31).fill(0));`;
+  const file = writeScenario('long.scenario.ts', setup);
+  const { child, done } = start(`run ${file}`, { cwd: folder, env: SHORT_HANG });
+  child.stdout!.once('data', () => child.kill('SIGKILL'));
+
+  expect((await done).out.replaceAll(/\s+/g, ' ')).toMatch(
+    /c0#1 .*FAULTLAB_HANG_MS.*cannot be interrupted/,
+  );
+});
+
 test('an interrupted sweep names the seed that was still running', async () => {
   const setup = `t.addClient('c0', async () => {
     if (t.plan.seed === '7') { console.log('looping'); for (;;) {} } });`;

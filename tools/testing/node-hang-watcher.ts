@@ -3,7 +3,8 @@
  * interrupts that thread through the inspector, which is the only way to stop code that runs in
  * another thread without ending it. The interrupted thread then decides whether its code must end.
  */
-import { Session } from 'node:inspector';
+import { writeSync } from 'node:fs';
+import { Session, type Runtime } from 'node:inspector';
 import { parentPort, workerData } from 'node:worker_threads';
 import {
   clocksOf,
@@ -12,6 +13,10 @@ import {
   ThreadTime,
 } from '../../framework/loader/workers/node-thread-time.ts';
 import { WatchdogReader } from '../../framework/loader/workers/node-watchdog.ts';
+import {
+  UNANSWERED_MS,
+  uninterruptibleText,
+} from '../../framework/loader/workers/uninterruptible.ts';
 
 /** The data that the watcher is started with. All arrays have one element in shared memory. */
 export interface WatcherData {
@@ -22,6 +27,10 @@ export interface WatcherData {
   readonly alarmMb: Int32Array;
   /** Set to 1 once the command that terminates the code is queued. */
   readonly isQueued: Int32Array;
+  /** The hang limit, in ms. */
+  readonly hangMs: Int32Array;
+  /** Set to 1 if the code is terminated without a call of the handler, because its stack is full. */
+  readonly isOverflowed: Int32Array;
   /** Node's ID of the test's thread. */
   readonly threadId: number;
   /**
@@ -38,16 +47,20 @@ const POLL_MS = 20;
 const RECHECK_MB = 16;
 const RECHECK_MS = 2000;
 
-const { memory, alarmMs, alarmMb, isQueued, threadId, handler } = workerData as WatcherData;
+const { memory, alarmMs, alarmMb, isQueued, hangMs, isOverflowed, threadId, handler } =
+  workerData as WatcherData;
 const watchdog = new WatchdogReader(memory);
 const time = new ThreadTime(() => clocksOf(watchdog.systemThreadId));
 let heldMs = 0;
 let isInterrupting = false;
+/** The event's CPU time at which an interrupt that is still unanswered is reported, in ms. */
+let overdueMs = Infinity;
 let checked = { sizeMb: 0, atMs: 0 };
 
 setInterval(() => (heldMs = watchdog.heldMs(time.look())), LOOK_MS);
 setInterval(() => {
   const limitMs = Atomics.load(alarmMs, 0);
+  if (heldMs >= overdueMs) reportUninterruptible();
   if (limitMs === 0 || isInterrupting) return;
   const now = { sizeMb: process.memoryUsage.rss() / 2 ** 20, atMs: realTimeMs() };
   const isDue = now.sizeMb > checked.sizeMb + RECHECK_MB || now.atMs > checked.atMs + RECHECK_MS;
@@ -58,47 +71,78 @@ setInterval(() => {
 }, POLL_MS);
 parentPort!.postMessage('ready');
 
-type Send = (method: string, params: object, id: number) => void;
+/** Prints directly, because the test's thread would have to forward this thread's stderr. */
+function reportUninterruptible(): void {
+  overdueMs = Infinity;
+  const node = watchdog.lastSeen().node || 'the code under test';
+  const text = uninterruptibleText(Atomics.load(hangMs, 0) * watchdog.factor);
+  writeSync(2, `Faultlab: ${node} ${text}.\n`);
+}
+
+/** Sends a command to the test's thread, and resolves to its result. */
+type Send = (method: string, params?: object) => Promise<unknown>;
 
 function interrupt(): void {
   isInterrupting = true;
   const session = new Session();
-  const onReply = (id: number | undefined): void => {
-    if (id !== 2) return;
-    session.disconnect();
-    isInterrupting = false;
-  };
+  const askWith = (send: Send): void =>
+    void ask(send).then(() => {
+      session.disconnect();
+      isInterrupting = false;
+    });
   session.connectToMainThread();
-  if (threadId === 0)
-    return ask((method, params, id) => session.post(method, params, () => onReply(id)));
+  if (threadId === 0) {
+    return askWith(
+      (method, params) =>
+        new Promise((resolve) => session.post(method, params, (_, result) => resolve(result))),
+    );
+  }
   // A test that runs in a worker is reached through the main thread.
+  const waiting: ((result: unknown) => void)[] = [];
   session.on('NodeWorker.attachedToWorker', ({ params: { sessionId, workerInfo } }) => {
     if (!workerInfo.title.startsWith(`[worker ${threadId}]`)) return;
-    ask((method, params, id) => {
-      const message = JSON.stringify({ id, method, params });
-      session.post('NodeWorker.sendMessageToWorker', { sessionId, message });
-    });
+    askWith(
+      (method, params) =>
+        new Promise((resolve) => {
+          const message = JSON.stringify({ id: waiting.push(resolve), method, params });
+          session.post('NodeWorker.sendMessageToWorker', { sessionId, message });
+        }),
+    );
   });
-  session.on('NodeWorker.receivedMessageFromWorker', ({ params }) =>
-    onReply((JSON.parse(params.message) as { id?: number }).id),
-  );
+  session.on('NodeWorker.receivedMessageFromWorker', ({ params }) => {
+    const { id = 0, result } = JSON.parse(params.message) as { id?: number; result?: unknown };
+    waiting[id - 1]?.(result);
+  });
   session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
 }
 
 /**
- * Sends two commands. If the second terminates the code, the test's thread waits in the first until
- * the second is queued, so that the code cannot continue between them.
+ * Calls the handler, and terminates the code if it says so. The test's thread then waits in the
+ * handler until that command is queued, so that the code cannot continue in between.
  */
-function ask(send: Send): void {
-  heldMs = watchdog.heldMs(time.look());
-  send('Runtime.evaluate', { expression: `${handler}(${heldMs})` }, 1);
+async function ask(send: Send): Promise<void> {
+  const [askedAtMs, limitMs] = [watchdog.heldMs(time.look()), Atomics.load(hangMs, 0)];
+  overdueMs = Math.max(limitMs, askedAtMs + UNANSWERED_MS);
   heldMs = 0;
-  parentPort!.once('message', (mustEnd: boolean) => {
-    send(mustEnd ? 'Runtime.terminateExecution' : 'Runtime.getIsolateId', {}, 2);
-    if (!mustEnd) return;
+  const answer = Promise.withResolvers<boolean | 'overflow'>();
+  parentPort!.once('message', answer.resolve);
+  void send('Runtime.evaluate', { expression: `${handler}(${askedAtMs})` }).then((result) => {
+    if ((result as Runtime.EvaluateReturnType | undefined)?.exceptionDetails)
+      answer.resolve('overflow');
+  });
+  const outcome = await answer.promise;
+  parentPort!.off('message', answer.resolve);
+  overdueMs = Infinity;
+  if (outcome === true) {
+    const terminated = send('Runtime.terminateExecution');
     setTimeout(() => {
       Atomics.store(isQueued, 0, 1);
       Atomics.notify(isQueued, 0);
     }, LOOK_MS);
-  });
+    await terminated;
+  } else if (outcome === 'overflow' && askedAtMs >= limitMs) {
+    Atomics.store(isOverflowed, 0, 1);
+    await send('Runtime.terminateExecution');
+    parentPort!.postMessage('terminated');
+  } else await send('Runtime.getIsolateId');
 }

@@ -12,6 +12,7 @@ import type { Finding } from '../../framework/definitions/define/verdict.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import type { RunOptions } from '../../framework/harness/run/run-plan.ts';
 import { killedFinding, outOfTimeFinding } from '../../framework/loader/workers/killed-run.ts';
+import { hangExcess } from '../../framework/loader/workers/node-limits.ts';
 import { ownFunctionsIn, withinStep } from '../../framework/loader/workers/node-own-sources.ts';
 import { realTimeMs } from '../../framework/loader/workers/node-thread-time.ts';
 import {
@@ -37,7 +38,16 @@ interface Supervised {
 const memory = watchdogMemory();
 const writer = new WatchdogWriter(memory);
 const sharedInt = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
-const shared = { alarmMs: sharedInt(), alarmMb: sharedInt(), isQueued: sharedInt() };
+const shared = {
+  alarmMs: sharedInt(),
+  alarmMb: sharedInt(),
+  hangMs: sharedInt(),
+  isQueued: sharedInt(),
+  isOverflowed: sharedInt(),
+};
+// Bound now, in case user code replaces Promise.prototype.then.
+const settled = Promise.resolve();
+const inMicrotask = settled.then.bind(settled);
 // During a run, `Atomics.wait` is simulated.
 const { wait } = Atomics;
 let watcher: Promise<void> | undefined;
@@ -96,10 +106,17 @@ function supervise<T>(
         setImmediate(() => resolve({ excess }));
       },
     };
+    // Code with a full stack is terminated without `forgetAsyncScopes`. Node survives that only in
+    // a microtask, which has no async scope.
+    const resume = (next: () => void): void =>
+      void inMicrotask(() => {
+        abandonIfOverflowed();
+        // The step loop may have queued its next turn before the work was abandoned.
+        if (supervised === own) next();
+      });
     const host: Host = {
       ...real,
-      // The step loop may have queued its next turn before the work was abandoned.
-      drain: (next) => real.drain(() => supervised === own && next()),
+      drain: (next) => real.drain(() => resume(next)),
       yield(next) {
         const yieldedAtMs = realTimeMs();
         own.isRunning = false;
@@ -108,7 +125,7 @@ function supervise<T>(
           own.isRunning = true;
           if (call !== undefined) call.waitedMs += realTimeMs() - yieldedAtMs;
           if (call?.isStopped === true) world?.kernel.fail('crash', 'stopped', call.stopReason);
-          next();
+          resume(next);
         });
       },
       runStarts: (listener) => real.runStarts(listener).then(() => void (hasStarted = true)),
@@ -124,6 +141,7 @@ function supervise<T>(
     supervised = own;
     writer.loading();
     Atomics.store(shared.alarmMb, 0, limits.alarmMb);
+    Atomics.store(shared.hangMs, 0, limits.hangMs);
     Atomics.store(shared.alarmMs, 0, limits.alarmMs);
     // Terminating code discards the queued microtasks too, so the work gets its own macrotask.
     host.yield(() => void start().finally(end).then(resolve, reject));
@@ -152,6 +170,7 @@ function startWatcher(): Promise<void> {
       resolve();
     });
     worker.once('message', () => resolve());
+    worker.on('message', abandonIfOverflowed);
   }).then(() => worker.unref());
 }
 
@@ -187,6 +206,17 @@ function interrupted(worker: Worker, heldMs: number): void {
   worker.postMessage(true);
   wait(shared.isQueued, 0, 0, 10_000);
   Atomics.store(shared.isQueued, 0, 0);
+}
+
+/** Ends the work whose code the watcher has terminated while its stack was full. */
+function abandonIfOverflowed(): void {
+  if (shared.isOverflowed[0] === 0) return;
+  Atomics.store(shared.isOverflowed, 0, 0);
+  leaveAllGuards();
+  const reader = new WatchdogReader(memory);
+  const excess = hangExcess(reader.factor * Atomics.load(shared.hangMs, 0));
+  const what = `${excess.what}. Its stack was full, so look for a recursion that catches its own overflow`;
+  supervised?.abandon(killedFinding(reader.lastSeen(), { ...excess, what }, ''));
 }
 
 /**

@@ -49,7 +49,7 @@ export class ThreadLimits {
   alarmMs: number;
   /** No limit of memory is exceeded while the process is smaller than this, in MB. */
   readonly alarmMb: number;
-  private readonly hangMs: number;
+  readonly hangMs: number;
   private readonly memoryMb: number;
   private readonly maxHeapMb: number;
   private readonly before: MemoryUse;

@@ -112,7 +112,12 @@ test.each(['--pool=forks', '--pool=threads --config=linked.config.js'])(
     import { test } from 'vitest';
     const scenario = defineScenario({ name: 'scan', description: 'loops', setup(t) {
       t.addClient('c', async (env) => { await env.sleep(1); while (t.plan.seed === '3'); });
+      t.addNode('s', (env) => void env.setTimer(2, () => t.plan.seed === '100' && retry()));
+      t.addClient('d', async (env) => { await env.sleep(3); if (t.plan.seed === '101') retry(); });
     } });
+    function retry(): void { try { retry(); } catch { retry(); } }
+    test('overflows in a timer', () => overSeeds(scenario, { seeds: '100..100' }), 600_000);
+    test('overflows in a task', () => overSeeds(scenario, { seeds: '101..101' }), 600_000);
     test('loops', () => overSeeds(scenario, { seeds: 5 }), 600_000);
     test('continues', () => overSeeds(scenario, { seeds: 2 }), 600_000);
     test('does not wait', () => void overSeeds(scenario, { seeds: '4..99' }));`;
@@ -122,6 +127,7 @@ test.each(['--pool=forks', '--pool=threads --config=linked.config.js'])(
 
     expect(text).toMatch(/CRASH {2}scan {2}seed 3[^]*infinite loop[^]*loop\.test\.ts:6/);
     expect(text).toContain('The test ended while overSeeds was running');
-    expect(text).toContain('2 failed | 1 passed');
+    expect(text).toMatch(/s#1 at [^]*Its stack\s+was\s+full[^]*d#1 at [^]*Its stack\s+was\s+full/);
+    expect(text).toContain('4 failed | 1 passed');
   },
 );

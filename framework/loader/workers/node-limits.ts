@@ -1,9 +1,10 @@
+import type { Worker } from 'node:worker_threads';
 import { isDebugged } from '../../nodejs/load/is-debugged.ts';
 import { UsageError } from '../../common/usage-error.ts';
-import { memoryMbOf } from './internal/node-stack.ts';
 import { clocksOf, LOOK_MS, ThreadTime } from './node-thread-time.ts';
 import type { LastSeen } from './killed-run.ts';
 import type { WatchdogReader } from './node-watchdog.ts';
+import { UNANSWERED_MS, uninterruptibleText } from './uninterruptible.ts';
 
 /** Resource limits for the code under test. */
 export interface Limits {
@@ -52,6 +53,8 @@ export interface Excess {
   readonly kind: string;
   /** For a hang, the CPU time that was allowed, in ms. */
   readonly limitMs?: number;
+  /** True if the worker answers no interrupt, so that asking for its stack would block. */
+  readonly isUninterruptible?: boolean;
 }
 
 /** The default of {@link Limits.hangMs}. */
@@ -115,13 +118,12 @@ export function hangExcess(limitMs: number): Excess {
 
 /**
  * Enforces the memory limit and the hang limit on a worker while it handles a request.
- * @param threadId Node's ID of the worker thread
  * @param exceeded called if the worker exceeds a limit
  * @param onSlow called each time that the request has used another {@link Limits.slowMs}
  * @returns a function that stops watching
  */
 export function watchLimits(
-  threadId: number,
+  worker: Worker,
   watchdog: WatchdogReader,
   { hangMs: limitMs = HANG_MS, memoryMb = MEMORY_MB, slowMs = SLOW_MS }: Limits,
   exceeded: (excess: Excess) => void,
@@ -132,36 +134,53 @@ export function watchLimits(
   let nextHeldMs = 0.9 * limitMs;
   let nextSlowMs = slowMs;
   let largestMb = -Infinity;
+  /** The worker's CPU time when it was asked for its memory, until it has answered. */
+  let askedAtMs: number | undefined;
+  let isWatching = true;
   watchdog.start();
 
-  function excess(ranMs: number): Excess | undefined {
-    const heldMs = watchdog.heldMs(ranMs);
-    // Code that a debugger has paused has not returned either.
-    const isLate = heldMs >= nextHeldMs && !isDebugged();
-    const isLarge = process.memoryUsage.rss() > memoryMb * 2 ** 20;
-    if (!isLate && !(isLarge && performance.now() >= nextMemoryMs)) return undefined;
-    const takenMb = memoryMbOf(threadId);
+  // Code that a debugger has paused has not returned either.
+  const isLate = (heldMs: number): boolean => heldMs >= nextHeldMs && !isDebugged();
+
+  function excessAt(takenMb: number, heldMs: number): Excess | undefined {
     nextMemoryMs = performance.now() + MEMORY_PAUSE_MS;
     if (takenMb > memoryMb) return memoryExcess(takenMb, memoryMb);
-    if (!isLate) return undefined;
+    if (!isLate(heldMs)) return undefined;
     // Report a hang only if memory has stopped growing. Otherwise wait for the memory limit.
-    if (takenMb < largestMb + GROWTH_MB) {
-      return hangExcess(limitMs * watchdog.factor);
-    }
+    if (takenMb < largestMb + GROWTH_MB) return hangExcess(limitMs * watchdog.factor);
     largestMb = takenMb;
     nextHeldMs = Math.max(heldMs, nextHeldMs) + 0.1 * limitMs;
     return undefined;
   }
 
+  async function measure(ranMs: number): Promise<void> {
+    askedAtMs = ranMs;
+    // A worker that has ended has its own report.
+    const heap = await worker.getHeapStatistics().catch(() => {});
+    askedAtMs = undefined;
+    if (heap === undefined || !isWatching) return;
+    const takenMb = Math.round((heap.used_heap_size + heap.external_memory) / 2 ** 20);
+    const found = excessAt(takenMb, watchdog.heldMs(ranMs));
+    if (found !== undefined) exceeded(found);
+  }
+
   const timer = setInterval(() => {
     const ranMs = time.look();
-    const found = excess(ranMs);
-    if (found !== undefined) return exceeded(found);
+    const heldMs = watchdog.heldMs(ranMs);
+    if (askedAtMs === undefined) {
+      const isLarge = process.memoryUsage.rss() > memoryMb * 2 ** 20;
+      if (isLate(heldMs) || (isLarge && performance.now() >= nextMemoryMs)) void measure(ranMs);
+    } else if (isLate(heldMs) && heldMs >= limitMs && ranMs >= askedAtMs + UNANSWERED_MS) {
+      const allowedMs = limitMs * watchdog.factor;
+      const what = uninterruptibleText(allowedMs);
+      return exceeded({ ...hangExcess(allowedMs), what, isUninterruptible: true });
+    }
     if (ranMs < nextSlowMs || isDebugged()) return;
     nextSlowMs = ranMs + slowMs;
     onSlow?.();
   }, LOOK_MS);
   return () => {
+    isWatching = false;
     clearInterval(timer);
     time.stop();
   };

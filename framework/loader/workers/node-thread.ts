@@ -125,7 +125,11 @@ export class Thread {
   /** Sends a request that runs code under test. Kills the worker if it exceeds a limit. */
   async ask(order: Order, limits: Limits): Promise<Reply> {
     const { threadId } = this.worker;
-    const onExcess = ({ check, what, kind, limitMs }: Excess): void => {
+    const onExcess = ({ check, what, kind, limitMs, isUninterruptible }: Excess): void => {
+      if (isUninterruptible === true) {
+        this.reportKilled(check, what, undefined, kind);
+        return void this.kill();
+      }
       const seen = this.watchdog.lastSeen();
       const stacks = seen.check === undefined ? [] : sampleStacks(threadId, CHECK_SAMPLES);
       const own = ownFunctionsIn(stacks);
@@ -135,7 +139,7 @@ export class Thread {
       else this.reportKilled(check, what, stackOf(threadId), kind);
       void this.kill();
     };
-    const endWatch = watchLimits(threadId, this.watchdog, limits, onExcess, () => {
+    const endWatch = watchLimits(this.worker, this.watchdog, limits, onExcess, () => {
       const seed = order.kind === 'run' ? this.plan?.seed : this.runningSeed;
       if (seed !== undefined) limits.onSlowRun?.({ ...this.watchdog.lastSeen(), seed });
     });

@@ -5,7 +5,6 @@ import { inOwnSources } from '../node-own-sources.ts';
 interface WorkerReport {
   readonly header?: { readonly threadId?: number };
   readonly javascriptStack?: { readonly stack?: readonly string[] };
-  readonly javascriptHeap?: { readonly usedMemory: number; readonly externalMemory?: number };
 }
 
 /**
@@ -42,12 +41,6 @@ export function sampleStacks(threadId: number, count: number): string[] {
 
 function framesOf(threadId: number): string[] {
   return (reportOf(threadId)?.javascriptStack?.stack ?? []).map((frame) => `    ${frame}`);
-}
-
-/** Returns a worker's current heap plus external memory, in MB. */
-export function memoryMbOf(threadId: number): number {
-  const { usedMemory = 0, externalMemory = 0 } = reportOf(threadId)?.javascriptHeap ?? {};
-  return Math.round((usedMemory + externalMemory) / 2 ** 20);
 }
 
 function reportOf(threadId: number): WorkerReport | undefined {
