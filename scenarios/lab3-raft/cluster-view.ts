@@ -37,13 +37,20 @@ function hasNoView({ fields }: Server): boolean {
   return fields.role !== undefined && fields.lastIndex === undefined;
 }
 
+/** The highest commit index in the first `count` updates of each server. */
+const highest = new WeakMap<Server, { count: number; commitIndex: number }>();
+
+/** A restart resets a server's commit index, but the entries up to the highest remain committed. */
+function highestCommitIndex(server: Server): number {
+  let { count = 0, commitIndex = 0 } = highest.get(server) ?? {};
+  for (; count < server.updates.length; count++)
+    commitIndex = Math.max(commitIndex, server.updates[count]!.fields.commitIndex ?? 0);
+  highest.set(server, { count, commitIndex });
+  return commitIndex;
+}
+
 function logRow(server: Server, textOf: (entry: StoredEntry) => string): LogRow {
-  // Use the highest commit index that the server ever had. A restart resets the commit index, but
-  // the entries remain committed.
-  const committed = server.updates.reduce(
-    (max, { fields }) => Math.max(max, fields.commitIndex ?? 0),
-    0,
-  );
+  const committed = highestCommitIndex(server);
   return {
     id: server.id,
     snapshot: server.fields.snapshotIndex,

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { packs } from '../../../scenarios/loaded-packs.ts';
+import { packWith } from '../../../scenarios/node-on-demand.ts';
 import { Registry } from '../../../framework/pack/registry.ts';
 import { spelled, titleOf, warningLines } from '../../../framework/report/text/run.ts';
 import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
@@ -37,6 +37,7 @@ import { servePage } from '../../serve/serve-page.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
 import { changeSinceTest, savedTestRun } from '../../course/saved-test.ts';
+import type { Pack } from '../../../framework/pack/pack.ts';
 import type { View } from '../../../framework/pack/view.ts';
 import { driftOf } from '../../running/drift.ts';
 import { judgedAlone } from '../../running/judged-alone.ts';
@@ -98,7 +99,7 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     const report = options.source === false ? withoutCode(test.report) : test.report;
     const ownViews = await test.loadViews();
     const remarks = [changeSinceTest(what) ?? [], test.remarks].flat();
-    return await showPage(pageOf(report, options, { remarks, ownViews }), () => out, options);
+    return await showPage(await pageOf(report, options, { remarks, ownViews }), () => out, options);
   }
   const found = subject(what, options);
   const { scenario, choices, isOtherCode, job, file, recorded } = found;
@@ -135,9 +136,12 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     if (original !== undefined) {
       const plan = withoutLatest(shrunk === undefined ? join(what, UNSHRUNK) : file!);
       const { sizes } = runs.info;
-      page = pageOf(shown, options, { original: originalOf(shown, original, plan, runs), sizes });
-    } else if (drift === undefined) page = pageOf(shown, options);
-    else page = driftedPage(shown, options, file, drift.text);
+      page = await pageOf(shown, options, {
+        original: originalOf(shown, original, plan, runs),
+        sizes,
+      });
+    } else if (drift === undefined) page = await pageOf(shown, options);
+    else page = await driftedPage(shown, options, file, drift.text);
   } finally {
     await runs.close();
   }
@@ -254,18 +258,25 @@ interface PageExtras {
   readonly sizes?: readonly string[];
 }
 
-function pageOf(
+/** Loads only the pack of a plain run, because loading all packs takes half as long as a run. */
+async function packsOf({ plan, result }: PageReport): Promise<readonly Pack[]> {
+  const { specimen, packs } = plan?.code ?? {};
+  const own = (specimen ?? packs) === undefined ? await packWith(result.scenario) : undefined;
+  return own === undefined ? (await import('../../../scenarios/loaded-packs.ts')).packs : [own];
+}
+
+async function pageOf(
   report: PageReport,
   { source }: ViewCommandOptions,
   { remarks = [], ownViews, original, sizes }: PageExtras = {},
-): ViewedRun {
+): Promise<ViewedRun> {
   const { scenario, seed, verdict } = report.result;
   const { length } = report.trace.numbers.event;
   if (length > MAX_RECORDS) {
     const limit = `a page can show at most ${MAX_RECORDS}; shorten the run with --time or --set`;
     throw new UsageError(`${scenario} seed ${seed}: the trace has ${length} records, but ${limit}`);
   }
-  const registry = new Registry(packs);
+  const registry = new Registry(await packsOf(report));
   const views = ownViews ?? registry.viewsOf(scenario);
   const title = `${spelled(verdict)} ${titleOf(report.result)} seed ${seed}`;
   const obstacle = ownViews === undefined ? obstacleToChanges(report, remarks) : COURSE_TEST;
@@ -334,7 +345,7 @@ function driftedPage(
   options: ViewCommandOptions,
   file: string | undefined,
   drift: string,
-): ViewedRun {
+): Promise<ViewedRun> {
   const folder = dirname(file ?? '');
   if (!isRecorded(folder)) {
     warn(drift);

@@ -64,7 +64,10 @@ export function longestDelayMs(faults: readonly FaultAction[]): number {
 /** Returns the highest {@link longestDelayMs} of the faults that are in force at the same time. */
 export function peakDelayMs(faults: readonly FaultAction[]): number {
   const delays = faults.filter((fault) => fault.kind === 'delay');
-  const delayAt = (ms: number): number =>
-    longestDelayMs(delays.filter(({ atMs, untilMs = Infinity }) => atMs <= ms && ms < untilMs));
-  return Math.max(0, ...delays.map(({ atMs }) => delayAt(atMs)));
+  let [peakMs, inForce] = [0, [] as FaultAction[]];
+  for (const fault of delays.toSorted((a, b) => a.atMs - b.atMs)) {
+    inForce = [...inForce, fault].filter(({ untilMs = Infinity }) => fault.atMs < untilMs);
+    peakMs = Math.max(peakMs, longestDelayMs(inForce));
+  }
+  return peakMs;
 }

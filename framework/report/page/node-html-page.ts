@@ -150,7 +150,7 @@ export function workerScript(name: string): string {
 }
 
 function compressed(content: Uint8Array | string): string {
-  return gzipSync(content, { level: 9 }).toString('base64');
+  return gzipSync(content).toString('base64');
 }
 
 function configHolder(config: PlaygroundConfig): string {

@@ -50,6 +50,8 @@ export interface StateListener {
 interface Exposed {
   readonly source: StateSource;
   readonly life: Owner;
+  /** The fields that `inspect` has read last. The next read copies only what has changed. */
+  inspected?: StateFields;
 }
 
 /** The nodes of a group, as one listener sees them. */
@@ -128,7 +130,11 @@ export class LabStates {
     const parts = this.exposed.get(id)?.filter(({ life }) => life.alive) ?? [];
     if (parts.length === 0) return undefined;
     const { kernel } = this.world;
-    const all = kernel.inspect(() => parts.map(({ source }) => fieldsOf(source)));
+    const all = parts.map((part) => {
+      const own = kernel.inspect(() => fieldsOf(part.source, part.inspected));
+      if (!(own instanceof MissingField)) part.inspected = own;
+      return own;
+    });
     const [first] = all;
     if (all.every((fields) => fields instanceof MissingField))
       throw new UnexposedError(`the state of ${id}`, (first as MissingField).reason);
