@@ -183,6 +183,32 @@ describePages('the work in the page of the labs', (pages) => {
     expect(await storedFile(own, 'raft.ts')).toMatch(/^\/\/ one\n\/\/ two\n\/\*\* Lab 3/);
   });
 
+  test('stopped tests of the same code keep the stored pass', async () => {
+    const first = await visit('first-exercise');
+    await replaceCode(first, readFileSync(packageFile('examples/deposits.ts'), 'utf8'));
+    await first.keyboard.press('Control+s');
+    await waitForText(first, '.report', 'The bank passes');
+    await waitForText(first, '.result .foot', 'No test is running');
+    const second = await openTab(first.context(), 'first-exercise');
+    await second.keyboard.press('Control+s');
+    await waitForText(second, '.result .foot', 'Running deposits/');
+    await clickButton(second, 'Stop');
+    await second.reload();
+
+    expect(await second.locator('.report').innerText()).toContain('The bank passes');
+  });
+
+  test("two tabs both store their choice of Faultlab's code", async () => {
+    const lab4 = await visit('4A');
+    const lab5 = await openTab(lab4.context(), '5A');
+    const label = "Use Faultlab's code for the earlier labs";
+    await lab4.getByLabel(label).check();
+    await lab5.getByLabel(label).check();
+    await lab4.reload();
+
+    expect(await lab4.getByLabel(label).isChecked()).toBe(true);
+  });
+
   test('a solved first exercise is solved after an export and an import', async () => {
     const first = await visit('first-exercise');
     await replaceCode(first, readFileSync(packageFile('examples/deposits.ts'), 'utf8'));
@@ -245,6 +271,21 @@ describePages('the work in the page of the labs', (pages) => {
     writeFileSync(index, before.replace('/** Lab 3', '/** The third lab'));
     await page.reload();
     expect(await page.locator('.report .note').first().innerText()).toContain('of Faultlab');
+  });
+
+  test('a new build takes over without closing the tab', async () => {
+    const page = await visit('2');
+    const names = 'caches.keys().then((all) => all.length)';
+    await page.evaluate('navigator.serviceWorker.ready');
+    const script = join(served.folder, 'course/service-worker.js');
+    const before = readFileSync(script, 'utf8');
+    onTestFinished(() => writeFileSync(script, before));
+    writeFileSync(script, before.replace('faultlab-course ', 'faultlab-course 2 '));
+    await page.evaluate('navigator.serviceWorker.ready.then((one) => one.update())');
+
+    const isActive = `navigator.serviceWorker.ready.then((one) => !one.installing && !one.waiting)`;
+    await expect.poll(() => page.evaluate(names)).toBe(2);
+    await expect.poll(() => page.evaluate(isActive)).toBe(true);
   });
 
   test('the work opens after its server has stopped, also without the final slash', async () => {

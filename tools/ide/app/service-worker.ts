@@ -14,6 +14,11 @@ interface RequestEvent extends Event {
   respondWith(response: Promise<Response>): void;
 }
 
+const worker = globalThis as unknown as {
+  readonly clients: { claim(): Promise<void> };
+  skipWaiting(): Promise<void>;
+};
+
 /** One origin can have several sites, so a cache's name includes the page's folder. */
 const PREFIX = `faultlab-course ${new URL('.', location.href).pathname} `;
 
@@ -24,16 +29,21 @@ addEventListener('install', (event) => {
     (file) => new Request(file, { cache: file === 'index.html' ? 'reload' : 'force-cache' }),
   );
   (event as LifeEvent).waitUntil(
-    caches.open(PREFIX + BUILD).then((cache) => cache.addAll(requests)),
+    caches
+      .open(PREFIX + BUILD)
+      .then((cache) => cache.addAll(requests))
+      .then(() => worker.skipWaiting()),
   );
 });
 
-// A new build becomes active only after all tabs of the old one are closed.
+// A new build takes over at once, because a reload has already opened its page. The build before it
+// keeps its files, which its open tabs may still load.
 addEventListener('activate', (event) => {
   const removeOld = async (): Promise<void> => {
-    for (const name of await caches.keys())
-      if (name.startsWith(PREFIX) && name !== PREFIX + BUILD) await caches.delete(name);
-    await (globalThis as unknown as { clients: { claim(): Promise<void> } }).clients.claim();
+    const names = await caches.keys();
+    const older = names.filter((name) => name.startsWith(PREFIX) && name !== PREFIX + BUILD);
+    for (const name of older.slice(0, -1)) await caches.delete(name);
+    await worker.clients.claim();
   };
   (event as LifeEvent).waitUntil(removeOld());
 });

@@ -5,7 +5,7 @@ import { EXERCISE, type Assets, type Files, type PageData } from '../../page-dat
 import type { Place } from '../reports.ts';
 import type { TypesMethods } from '../types/types.ts';
 import type { Connection, Platform } from './platform.ts';
-import { SavedWork } from './saved-work.ts';
+import { SavedWork, type Progress } from './saved-work.ts';
 import type { IdeState } from './state.ts';
 import { TestRuns } from './test-runs.ts';
 
@@ -50,6 +50,7 @@ export class Ide {
       unfinished: undefined,
       onReference,
       status: undefined,
+      testedUnits: [],
       path: undefined,
       place: undefined,
       tab: 'result',
@@ -147,18 +148,18 @@ export class Ide {
   }
 
   setOnReference(lab: number, isOn: boolean): void {
-    const others = this.state.onReference.filter((one) => one !== lab);
-    const onReference = isOn ? [...others, lab] : others;
-    this.work.saveProgress({ onReference });
-    this.store.set({ onReference });
+    this.changeSetting('onReference', (labs) => [
+      ...labs.filter((one) => one !== lab),
+      ...(isOn ? [lab] : []),
+    ]);
   }
 
   /** Sets the size of a pane in percent of the window. Undefined restores its default. */
   resize(pane: string, percent: number | undefined): void {
-    const { [pane]: _, ...others } = this.state.layout;
-    const layout = percent === undefined ? others : { ...others, [pane]: percent };
-    this.work.saveProgress({ layout });
-    this.store.set({ layout });
+    this.changeSetting('layout', (layout) => {
+      const { [pane]: _, ...others } = layout;
+      return percent === undefined ? others : { ...others, [pane]: percent };
+    });
   }
 
   /**
@@ -172,6 +173,15 @@ export class Ide {
 
   notify(notice: string | undefined): void {
     this.store.set({ notice });
+  }
+
+  /** Changes the stored value and this tab's separately, because another tab may have stored it. */
+  private changeSetting<K extends 'layout' | 'onReference'>(
+    name: K,
+    change: (value: Progress[K]) => Progress[K],
+  ): void {
+    this.work.saveProgress({ [name]: change(this.work.progress()[name]) });
+    this.store.set({ [name]: change(this.state[name] as Progress[K]) });
   }
 
   private showFiles(changes: Readonly<Record<string, string | undefined>>): void {

@@ -234,7 +234,8 @@ function Obstacle({ ide, obstacle }: Props & { readonly obstacle: ObstacleReport
 
 /** Says what happens, or what to do, if there is no obstacle to look at. */
 function Next({ ide }: Props): VNode | null {
-  const { unit, results, status, unfinished } = ide.state;
+  const { unit, results, testedUnits, unfinished } = ide.state;
+  const status = testedUnits.includes(unit.id) ? ide.state.status : undefined;
   const { parts = {} } = results[unit.id]?.report ?? {};
   const isDone = unit.parts.every(({ name }) => parts[name]?.state === 'done');
   if (isDone && !isOutdated(ide.data, ide.state, unit)) return <Done ide={ide} />;

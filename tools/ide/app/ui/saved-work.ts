@@ -70,11 +70,14 @@ const PROGRESS = z.partial(
   }),
 );
 
+interface StoredResult extends UnitReport, Partial<Record<'inputs' | 'release', number>> {
+  /** True if the tests had not ended. */
+  readonly isPartial?: boolean;
+}
+
 export interface Progress {
   /** The result of each unit's last test, by the unit's ID. See `UnitResult` for the hashes. */
-  readonly labs: Readonly<
-    Record<string, UnitReport & Partial<Record<'inputs' | 'release', number>>>
-  >;
+  readonly labs: Readonly<Record<string, StoredResult>>;
   /** The sizes that the student has given the panes. */
   readonly layout: Readonly<Record<string, number>>;
   /** The labs that run on the reference implementation of the earlier labs. */

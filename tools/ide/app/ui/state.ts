@@ -81,6 +81,8 @@ export interface IdeState {
   readonly onReference: readonly number[];
   /** Describes the round of tests in progress. Undefined if none is. */
   readonly status: string | undefined;
+  /** The IDs of the units that the latest round tests. */
+  readonly testedUnits: readonly string[];
   /** A path through a run. The editor shows its last entry if that run is the shown one. */
   readonly path: { readonly run: RunKey; readonly visits: readonly Visit[] } | undefined;
   /** The line to which the editor scrolls whenever this object is replaced. */

@@ -114,6 +114,7 @@ export class TestRuns {
       },
       single: undefined,
       status: 'Loading the simulator',
+      testedUnits: units.map((one) => one.id),
       pane: 'result',
       tab: isScored && tab === 'tests' ? tab : 'result',
     });
@@ -249,13 +250,18 @@ export class TestRuns {
     });
     const before = shownRunOf(state);
     store.set({ results: { ...state.results, ...Object.fromEntries(results) }, status });
-    const saved = results.map(([unit, { inputs, release, report }]) => {
+    const [stored, isPartial] = [work.progress().labs, status !== undefined];
+    // Tests that may be stopped must not replace a whole result for the same code.
+    const isWhole = (unit: string, inputs: number | undefined): boolean =>
+      stored[unit]?.inputs === inputs && stored[unit]?.isPartial !== true;
+    const fresh = results.filter(([unit, { inputs }]) => !isPartial || !isWhole(unit, inputs));
+    const saved = fresh.map(([unit, { inputs, release, report }]) => {
       const { parts, tests = {}, passed = {}, score, notes = [] } = report;
       // The notes say whose code has earned the score.
       const scored = score && { score, notes };
       return [
         unit,
-        { inputs: inputs!, release: release!, parts, tests, passed, ...scored },
+        { inputs: inputs!, release: release!, parts, tests, passed, isPartial, ...scored },
       ] as const;
     });
     work.saveProgress({ labs: Object.fromEntries(saved) });
