@@ -1,8 +1,8 @@
 /** Searches the outputs that users pass on for a name that only their own code has. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { globSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { gunzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -99,6 +99,22 @@ describe.each([
     expect(pageOf('bare.html').includes(SECRET)).toBe(false);
     expect((await servedPage(bare)).includes(SECRET)).toBe(false);
   });
+});
+
+test('a saved sweep, its failure and its reports have no code', async () => {
+  const reporters = ['html', 'junit', 'csv'].map(
+    (name) => `--reporter ${name}=.faultlab/r.${name}`,
+  );
+  rmSync(join(root, '.faultlab'), { recursive: true, force: true });
+  expect(await faultlab(`sweep wrong.ts --count 2 --jobs 1 ${reporters.join(' ')}`)).toContain(
+    SECRET,
+  );
+
+  const files = globSync('.faultlab/**/*.*', { cwd: root });
+  expect(files.map((file) => basename(file))).toEqual(
+    expect.arrayContaining(['r.html', 'r.junit', 'plan.json', 'result.json', 'trace.ndjson']),
+  );
+  expect(files.filter((file) => pageOf(file).includes(SECRET))).toEqual([]);
 });
 
 test('a page without its simulator says why it cannot change the run', async () => {
