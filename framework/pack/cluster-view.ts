@@ -74,7 +74,10 @@ export interface ClusterView<F = Fields> {
   groupOf?(id: string): string | undefined;
   /** Returns true for a client. Default: the plan's clients, and nodes that record operations. */
   isClient?(id: string): boolean;
-  /** Returns true for a node that is not drawn, such as an auditor. Its messages are hidden too. */
+  /**
+   * Returns true for a node that is not drawn, such as an auditor. Its messages are hidden too. A
+   * client that the run's failure is about is always drawn.
+   */
   isHidden?(id: string): boolean;
   /**
    * Returns the appearance of a server or client. By default, the node's caption is the value of

@@ -1,6 +1,7 @@
 /** The actions of a playground user, and their translation into changes of a plan. */
 import type { FaultAction, MessageOverride } from '../../sim/index.ts';
 import type { ClientPlan, Intent, Plan } from '../definitions/define/plan.ts';
+import { MOVE_ID } from '../definitions/define/move-id.ts';
 
 /**
  * One action of a user, at a moment of virtual time in ms. A move changes nothing before that
@@ -103,9 +104,6 @@ const SKIP_MS = 10_000;
 
 /** The duration of a `timeout` move with `untilSend`. It is enough for 5,000 ticks. */
 const FAST_FORWARD_MS = 5;
-
-/** The prefix of the IDs of faults that moves add. The number of the move follows it. */
-export const MOVE_ID = 'move-';
 
 /** Returns the ID of the move with this index, which is also the ID of the fault that it adds. */
 export function moveId(index: number): string {

@@ -1,9 +1,11 @@
 /** Tests that a page keeps the run that it shows, and hands that run to a terminal or a link. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { run, SHRINKING } from '../../cli/testing/built-command.ts';
+import { CONFIG_ID, type PlaygroundConfig } from '../../framework/report/page/playground-config.ts';
 import { encodeRun } from './play/address.ts';
 import { folderWith, serve } from './testing/node-own-code.ts';
 import { describePages } from './testing/node-pages.ts';
@@ -25,8 +27,6 @@ async function faultlab(cwd: string, line: string): Promise<string> {
 
 async function openTab(page: Page, name: string): Promise<void> {
   await page.locator('header').waitFor();
-  if (await page.getByRole('button', { name: 'More controls' }).isVisible())
-    await clickButton(page, 'More controls');
   await page.getByRole('tab', { name, exact: true }).click();
 }
 
@@ -92,6 +92,53 @@ describePages('a run on a page', (pages) => {
     expect(await contentOf()).toEqual(recorded);
   });
 
+  test('the verdicts of tried seeds last only while nothing but the seed changes', async () => {
+    const cwd = folderWith('LICENSE');
+    await faultlab(cwd, `${STALE_READ} --bail --jobs 1`);
+    const page = await view(cwd);
+    await openTab(page, 'Try');
+    await clickButton(page, 'Try 60 seeds');
+    await page.locator('.dot').nth(1).waitFor();
+    await clickButton(page, 'Stop');
+    await page.locator('.dot').nth(1).click();
+    await waitForText(page, 'h1', 'seed 2');
+    await waitForText(page, '.try', 'seeds fail');
+
+    await page.getByRole('button', { name: /^Remove / }).click();
+    await waitForText(page, 'h1', '(edited)');
+    expect(await page.locator('.try').innerText()).not.toContain('seeds fail');
+  });
+
+  test('the cluster view of a failure draws its client, and names its bug', async () => {
+    const cwd = folderWith('LICENSE');
+    await faultlab(cwd, `${STALE_READ} --bail --jobs 1`);
+    const page = await view(cwd);
+    await clickButton(page, 'Cluster');
+
+    await waitForText(page, '.guide', 'is running with the known bug K11');
+    await waitForText(page, 'svg text', 'reader0');
+  });
+
+  test('an outage is named after the added crash, and a moved one may have no effect', async () => {
+    const cwd = folderWith('LICENSE');
+    const page = await view(cwd, 'view kvraft --time 4s --rate 20 --crash leader@1s --seed 1');
+    const file = page.url().split('#')[0]!;
+    const [, config] = RegExp(`"${CONFIG_ID}"[^>]*>([^<]*)`).exec(
+      readFileSync(new URL(file), 'utf8'),
+    )!;
+    const { recorded } = JSON.parse(config!) as PlaygroundConfig;
+    // This seed elects s2 after the first crash.
+    const spec = { ...recorded!.wish, moves: [{ do: 'crash', node: 's2', atMs: 2500 }] };
+    await pages.open(`${fileURLToPath(file)}#run=${await encodeRun(spec, '')}`);
+    await waitForText(page, 'h1', '(edited)');
+    const outage = /crash s2@2500ms:\s+no answer/;
+    expect(await expectRepeatable(page, cwd)).toMatch(outage);
+    expect(await page.getByRole('tabpanel').innerText()).toMatch(outage);
+
+    await setTime(page, /^Start of/, '100');
+    await waitForText(page, '.notices', 'The crash at 0.100 s had no effect');
+  });
+
   test("a user's code keeps its source, and its original has a page of its own", async () => {
     const cwd = folderWith('examples/raft-async.ts');
     const file = join(cwd, 'raft-async.ts');
@@ -115,6 +162,25 @@ describePages('a run on a page', (pages) => {
     await setTime(page, /^Start of/, '5');
     await page.getByRole('button', { name: 'Undo' }).waitFor();
     await expectRepeatable(page, cwd);
+  });
+
+  test('a changed run says that it is edited, and why it has no code', async () => {
+    const cwd = folderWith('examples/raft-async.ts');
+    const file = join(cwd, 'raft-async.ts');
+    writeFileSync(file, readFileSync(file, 'utf8').replace(' && isUpToDate;', ';'));
+    await faultlab(cwd, 'sweep raft/chaos-3 --impl raft-async.ts --bail --jobs 1');
+    const page = await pages.open(await serve(['view', '--serve'], cwd));
+    await page.locator('.moments button').nth(2).click();
+    await page.waitForURL(/event=/);
+    const sent = await page.locator('.inspector').innerText();
+    await pages.open(page.url());
+    await expect.poll(() => page.locator('.inspector').innerText()).toBe(sent);
+
+    await openTab(page, 'Try');
+    const remove = page.getByRole('button', { name: /^Remove / }).first();
+    await remove.click();
+    await waitForText(page, 'h1', /pass\s+raft\/chaos-3 \(edited\)/i);
+    await waitForText(page, '.notices', 'This run shows no code');
   });
 
   test('the logs of a long run show the entries at the index that has failed', async () => {

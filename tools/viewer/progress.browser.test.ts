@@ -2,7 +2,12 @@
 import type { BrowserContext, Page } from 'playwright-core';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { describePages, TIMEOUT_MS } from './testing/node-pages.ts';
-import { clickButton, sharedFragment, usePlayground } from './testing/node-playground.ts';
+import {
+  clickButton,
+  sharedFragment,
+  usePlayground,
+  waitForText,
+} from './testing/node-playground.ts';
 
 describePages('the progress in lessons', (pages) => {
   const open = usePlayground(pages);
@@ -62,6 +67,34 @@ describePages('the progress in lessons', (pages) => {
     await (await openTab(profile, link)).locator('.outcome.solved').waitFor();
 
     expect(await listOf(profile)).not.toContain('Solved');
+  });
+
+  test("does not include the challenge's solution after one more move", async () => {
+    const profile = await newProfile();
+    const page = await openTab(profile, 'challenge=figure-8');
+    const hint = page.getByRole('button', { name: 'Hint', exact: true });
+    await hint.waitFor();
+    // oxlint-disable-next-line no-await-in-loop -- each click reveals the next hint
+    while (await hint.isVisible()) await hint.click();
+    await clickButton(page, 'Play the solution');
+    await waitForText(page, '.guide', 'The solution');
+    await page.locator('[data-node]').last().press('Enter');
+    await page
+      .getByRole('button', { name: /^(Crash|Restart)/ })
+      .first()
+      .click();
+    await waitForText(page, '.guide', 'Your moves');
+    await clickButton(page, 'Skip to the result');
+    await page.locator('[data-outcome=solved]').waitFor({ state: 'attached' });
+
+    expect(await page.evaluate('JSON.stringify(localStorage)')).not.toContain('isSolved\\":true');
+  });
+
+  test('does not include a step that a link opens at some moment', async () => {
+    const page = await openTab(await newProfile(), 'lesson=figure-8&step=4&t=2180');
+    await page.getByRole('button', { name: 'Watch again' }).waitFor();
+
+    expect(await page.evaluate('JSON.stringify(localStorage)')).not.toContain('done');
   });
 
   test('does not include the steps that were skipped', async () => {

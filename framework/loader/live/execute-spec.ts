@@ -10,9 +10,11 @@ import type { KnownBug } from '../../definitions/define/known-bug.ts';
 import { runJob, type JobReport, type Platform } from '../../harness/job/job.ts';
 import { budgetError, OVER_BUDGET } from '../../harness/run/fault-limits.ts';
 import { makePlan, type CommandOverrides } from '../../harness/run/make-plan.ts';
-import { applyMoves, isFaultMove, isMessageMove, MOVE_ID, moveId } from '../../pack/moves.ts';
+import { applyMoves, isFaultMove, isMessageMove, moveId } from '../../pack/moves.ts';
+import { MOVE_ID } from '../../definitions/define/move-id.ts';
 import { edited, RunSpecError, type Edits, type RunSpec } from '../../pack/run-spec.ts';
 import { overridesOf } from '../../harness/experiment/identity.ts';
+import { hasTargets } from '../../harness/experiment/survivors.ts';
 
 /** The outcome of running a {@link RunSpec}. */
 export interface SpecOutcome {
@@ -196,7 +198,7 @@ function hasChanges({ edits = {}, moves = [], experiment, params, world }: RunSp
 function idleRemarks(
   { faults }: Plan,
   { edits, moves = [] }: RunSpec,
-  { idleFaults, result, trace }: JobReport,
+  { idleFaults, plan, result, trace }: SpecOutcome['report'],
 ): [id: string, remark: string][] {
   const own = new Set(edits?.faults?.map(({ id }) => id));
   const rescheduled = new Set(moves.filter(isFaultMove).map(({ fault }) => fault));
@@ -204,9 +206,10 @@ function idleRemarks(
   // no message has tried to cross, because a later move may depend on it.
   const isUnstartedMove = (id: string): boolean =>
     (id.startsWith(MOVE_ID) || rescheduled.has(id)) && !trace.strings.includes(id);
-  const idle = faults.filter(
-    ({ id }) => (own.has(id) || isUnstartedMove(id)) && idleFaults.includes(id),
-  );
+  const missed = new Set(plan.faults.filter((fault) => !hasTargets(fault)).map(({ id }) => id));
+  const isOwn = (id: string): boolean =>
+    own.has(id) || isUnstartedMove(id) || (rescheduled.has(id) && missed.has(id));
+  const idle = faults.filter(({ id }) => isOwn(id) && idleFaults.includes(id));
   return idle.map(({ id, kind, atMs }) => {
     const why =
       atMs >= result.simMs

@@ -5,7 +5,7 @@ import type { Job, JobReport } from '../../harness/job/job.ts';
 import { withoutCode } from '../../harness/job/shown-code.ts';
 import type { JobWatch, ScenarioFixture } from '../load/fixture.ts';
 import type { LoadedCode } from './execute-spec.ts';
-import { MOVE_ID } from '../../pack/moves.ts';
+import { MOVE_ID } from '../../definitions/define/move-id.ts';
 
 interface PlayOptions {
   /** True if the scenario is the user's own. */

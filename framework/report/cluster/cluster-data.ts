@@ -140,7 +140,11 @@ function initialState(report: JobReport, view: ClusterView, trace: Trace): Repla
   const { plan, history, picture } = report;
   const clients = new Set(history.map(({ client }) => client));
   for (const { id } of plan?.clients ?? []) clients.add(id);
-  const ids = nodeIds(report.trace).filter((id) => id !== TESTER && view.isHidden?.(id) !== true);
+  // A client that the failure is about is drawn, even if the view hides it otherwise.
+  const blamed = new Set(Object.values(report.result.subject ?? {}).flat());
+  const isDrawn = (id: string): boolean =>
+    view.isHidden?.(id) !== true || (clients.has(id) && blamed.has(id));
+  const ids = nodeIds(report.trace).filter((id) => id !== TESTER && isDrawn(id));
   const isClient = (id: string): boolean => view.isClient?.(id) ?? clients.has(id);
   return new ReplayedState(
     { trace, history, revealed: picture?.revealed ?? [], params: plan?.params ?? {} },

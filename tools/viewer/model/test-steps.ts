@@ -22,10 +22,10 @@ const TEST_KINDS: ReadonlySet<string> = new Set([
 const TESTER_KINDS: ReadonlySet<string> = new Set(['log', 'probe', 'send']);
 
 /**
- * Returns the steps that the test has described in its own words, the tester's lines of code, and
- * the faults and operations that the test started.
+ * Returns the steps that the test has described in its own words, the tester's lines of code, the
+ * faults and operations that the test started, and its failure.
  */
-export function testSteps({ data, lanes, code, faults }: RunModel): TestStep[] {
+export function testSteps({ data, lanes, code, faults, violation }: RunModel): TestStep[] {
   const tester = lanes.find(({ part }) => part === 'tester')?.id;
   const described = data.revealed.filter(({ view }) => view === TEST_STEPS);
   const steps = withCounts(
@@ -57,6 +57,10 @@ export function testSteps({ data, lanes, code, faults }: RunModel): TestStep[] {
     if (describedUs.has(record.timeUs) && /^cut \S+ off #/.test(record.label)) continue;
     const text = `${node} ${recordText(faults, record)}`.trim();
     steps.push({ event: record.event, timeUs: record.timeUs, text, values: '' });
+  }
+  if (violation !== undefined) {
+    const { event, timeUs } = data.record(violation);
+    steps.push({ event, timeUs, text: `✗ ${data.about.result.reason}`, values: '' });
   }
   return steps.toSorted((a, b) => a.event - b.event);
 }

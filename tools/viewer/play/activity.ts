@@ -24,6 +24,8 @@ export interface LessonActivity {
   readonly prediction?: string | undefined;
   /** The selected stop of the step's slider. Undefined until the user moves the slider. */
   readonly stop?: number | undefined;
+  /** True if a link has opened the step at some moment of its run, which earns no progress. */
+  readonly isBorrowed?: boolean | undefined;
 }
 
 export interface ChallengeActivity {
@@ -36,8 +38,8 @@ export interface ChallengeActivity {
   readonly reached?: readonly boolean[] | undefined;
   /** True if the moves are the challenge's own solution, and not the user's. */
   readonly showsSolution?: boolean | undefined;
-  /** True if the moves come from a link, which anybody may have made. */
-  readonly isFromLink?: boolean | undefined;
+  /** True if some moves come from the solution or from a link, so that they earn no progress. */
+  readonly isBorrowed?: boolean | undefined;
 }
 
 export const FREE_PLAY: FreePlay = { kind: 'free' };

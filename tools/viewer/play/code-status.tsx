@@ -1,7 +1,8 @@
 import type { VNode } from 'preact';
 import { useStore } from '../app/hooks.ts';
 import { clockText } from '../time/clock-text.ts';
-import type { EditEffect, Session } from './session.ts';
+import type { EditEffect } from './session-state.ts';
+import type { Session } from './session.ts';
 
 /** Shows an error in the user's code, or else the effect of their last edit. */
 export function CodeStatus({ session }: { readonly session: Session }): VNode | null {

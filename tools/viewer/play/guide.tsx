@@ -47,8 +47,9 @@ function Introduction({ session, summary }: GuideProps): VNode {
             </h2>
             <p>{bug?.lesson ?? entry?.summary}</p>
             <p class="dim">
-              {local === undefined ? 'The real implementation' : 'Your code'} is running. Click a
-              node to crash it, or a message to drop it.
+              {local === undefined ? 'The real implementation' : 'Your code'} is running
+              {spec.bug !== undefined && ` with the known bug ${spec.bug}`}. Click a node to crash
+              it, or a message to drop it.
               {local !== undefined && ' When you save a file, the run repeats with the same moves.'}
             </p>
           </>

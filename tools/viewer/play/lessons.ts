@@ -114,15 +114,15 @@ export async function moveSlider(session: Session, stop: number): Promise<void> 
 /**
  * Opens a lesson step, and moves playback to the step's start time. The step starts to play
  * immediately, unless it first asks the user a question.
- * @param stop the stop to select on the step's slider, instead of its initial one
+ * @param from the settings of a link, such as the stop to select on the step's slider
  */
 export async function openStep(
   session: Session,
   lesson: Lesson,
   step: number,
-  stop?: number,
+  from: Pick<LessonActivity, 'stop' | 'isBorrowed'> = {},
 ): Promise<boolean> {
-  const activity: LessonActivity = { kind: 'lesson', lesson, step, stop, phase: 'asking' };
+  const activity: LessonActivity = { kind: 'lesson', lesson, step, ...from, phase: 'asking' };
   if (!(await begin(session, specOf(activity), activity))) return false;
   const { ask, askAtMs, nodes, windowMs } = lesson.steps[step]!;
   const { player } = session;
@@ -132,12 +132,16 @@ export async function openStep(
   player.seekTime(fromUs);
   if (ask === undefined) {
     // Such a step shows its explanation at once, and the user may continue before it has played.
-    saveProgress(lesson.name, { done: [step] });
+    saveStep(activity);
     playStep(session, undefined);
   } else if (askAtMs !== undefined) playSituation(player, Math.round(askAtMs * 1000));
   if (step + 1 < lesson.steps.length)
     session.prepare(specOf({ ...activity, step: step + 1, stop: undefined }));
   return true;
+}
+
+function saveStep({ lesson, step, isBorrowed }: LessonActivity): void {
+  if (isBorrowed !== true) saveProgress(lesson.name, { done: [step] });
 }
 
 /** Plays the events that lead to the situation of a step's question. */
@@ -175,7 +179,7 @@ export function finishStep(session: Session, showsOutcome: boolean = true): void
   if (activity.kind !== 'lesson') return;
   const { player } = session;
   const { lesson, step } = activity;
-  saveProgress(lesson.name, { done: [step] });
+  saveStep(activity);
   session.store.set({ activity: { ...activity, phase: 'done' } });
   if (!showsOutcome || !isSameSpec(spec, specOf(activity))) return;
   const [fromUs, untilUs] = windowOf(session, activity);

@@ -1,6 +1,7 @@
 /** Gives a fault new times, as when the user drags it in the timeline. */
 import type { FaultAction } from '../../../sim/index.ts';
-import { faultsWithMoves, MOVE_ID, moveId, type Move } from '../../../framework/pack/moves.ts';
+import { MOVE_ID } from '../../../framework/definitions/define/move-id.ts';
+import { faultsWithMoves, moveId, type Move } from '../../../framework/pack/moves.ts';
 import type { RunSpec } from '../../../framework/pack/run-spec.ts';
 import { userMovesOf, type Activity } from './activity.ts';
 import { withMove, withoutMoves } from './spec-changes.ts';

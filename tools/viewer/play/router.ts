@@ -121,8 +121,12 @@ export class Router {
     const record = app.model.data.firstOf(Number(event));
     if (String(app.model.data.event[record]) !== event)
       this.session.notify(`This run has no event "${event}".`);
-    else if (code === undefined) app.visit(record);
-    else app.showCode({ event: Number(event), step: Number(code) });
+    else if (code !== undefined) app.showCode({ event: Number(event), step: Number(code) });
+    else {
+      app.visit(record);
+      // The page has opened with the trail of its failure, which is about another event.
+      app.store.set({ trail: [] });
+    }
   }
 
   private async write(): Promise<void> {
@@ -211,7 +215,8 @@ export class Router {
     const hasStop = lesson.steps[index]?.slider?.stops[stop] !== undefined;
     if (address.stop !== undefined && !hasStop)
       problems.push(`This step has no slider position "${address.stop}".`);
-    return await openStep(session, lesson, Math.max(index, 0), hasStop ? stop : undefined);
+    const from = { stop: hasStop ? stop : undefined, isBorrowed: address.t !== undefined };
+    return await openStep(session, lesson, Math.max(index, 0), from);
   }
 
   private async openRun(
@@ -223,7 +228,7 @@ export class Router {
     try {
       const shared = await decodeRun(encoded);
       const kept = hasActivity ? session.activityWith(shared.wish) : FREE_PLAY;
-      const activity = kept.kind === 'challenge' ? { ...kept, isFromLink: true } : kept;
+      const activity = kept.kind === 'challenge' ? { ...kept, isBorrowed: true } : kept;
       // Messages that a lesson itself changes are not the user's moves.
       const isPrepared = hasActivity && session.state.spec.edits?.messages !== undefined;
       const spec = isPrepared ? shared.wish : withMessagesAsMoves(shared.wish);

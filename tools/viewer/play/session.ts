@@ -1,4 +1,3 @@
-import type { FaultAction } from '../../../sim/index.ts';
 import { attemptSpec, gradeAttempt } from '../../../framework/pack/challenge.ts';
 import { isFaultMove, isMessageMove, type Move } from '../../../framework/pack/moves.ts';
 import type { RunSpec } from '../../../framework/pack/run-spec.ts';
@@ -15,7 +14,6 @@ import {
   type PlayerState,
   type ViewName,
 } from '../cluster/player.ts';
-import type { Aim } from '../live/aim.ts';
 import type {
   ErrorReply,
   RunReply,
@@ -29,65 +27,13 @@ import { RunCache } from '../live/run-cache.ts';
 import { Runner } from '../live/runner.ts';
 import { sameUntil } from '../live/same-until.ts';
 import { loadScript } from '../live/scripts.ts';
+import { hasSource } from '../model/recorded-code.ts';
 import { RunData } from '../model/run-data.ts';
 import { runModel, type RunModel } from '../model/run-model.ts';
 import { FREE_PLAY, isSameSpec, namesOf, userMovesOf, type Activity } from './activity.ts';
 import { saveProgress } from './progress.ts';
-import { withMove } from './spec-changes.ts';
-
-export interface SessionState {
-  /** The inputs of the run on screen, such as its scenario, its seed and the user's faults. */
-  readonly spec: RunSpec;
-  /** The faults that were scheduled for the run on screen. */
-  readonly faults: readonly FaultAction[];
-  /** The system of the run on screen. Undefined until its code has loaded. */
-  readonly system: SystemInfo | undefined;
-  readonly activity: Activity;
-  readonly isBusy: boolean;
-  /** True in the presenter mode, which has large type and no bars. */
-  readonly isPresenting: boolean;
-  /** Warnings and errors about the last action, one sentence each. */
-  readonly notices: readonly string[];
-  /**
-   * The virtual time, in µs, up to which the current run is identical to the previous run.
-   * Undefined if the current run is not an edit of the previous one.
-   */
-  readonly sameUntilUs: number | undefined;
-  /** Notes on the user's code, such as the checks that are turned off for it. */
-  readonly notes: readonly string[];
-  /** The reason why the user's code could not compute the last requested run. */
-  readonly codeError: string | undefined;
-  /** True if the user has saved their code since the run on screen was computed. */
-  readonly isOutdated: boolean;
-  /** Set if the run on screen is the first one after an edit of the user's code. */
-  readonly edit: EditEffect | undefined;
-  /** The states that Undo returns to, oldest first. */
-  readonly undoStack: readonly Snapshot[];
-  /** The verdicts of the current simulation when it was rerun with other seeds. */
-  readonly seeds: readonly VerdictReply[];
-  readonly isTryingSeeds: boolean;
-  /**
-   * The node, message or fault for which the timeline's menu is open, or undefined if it is closed.
-   */
-  readonly aim: Aim | undefined;
-  /** True if the timeline's menu was opened with the keyboard, so that it takes the focus. */
-  readonly isMenuFocused: boolean;
-}
-
-/** The effect of the last edit of the user's code on the run. */
-export interface EditEffect {
-  /** The time in µs up to which the run is unchanged. Infinity if all of it is unchanged. */
-  readonly sameUntilUs: number;
-  /** The failure of the run before the edit, in a few words. Undefined if the run passed. */
-  readonly failureBefore: string | undefined;
-  readonly failureAfter: string | undefined;
-}
-
-interface Snapshot {
-  readonly spec: RunSpec;
-  readonly activity: Activity;
-  readonly cursorUs: number;
-}
+import type { SessionState } from './session-state.ts';
+import { withMove, withSeed } from './spec-changes.ts';
 
 /** A simulated system whose code has been loaded into a web worker. */
 interface LoadedSystem {
@@ -256,30 +202,45 @@ export class Session {
       return false;
     }
     this.shownRequest = request;
+    const sourceNotices = this.sourceNotices(reply.model);
     const sameUntilUs = this.display(reply.spec, reply.model, purpose === 'preview');
     const step = activity.kind === 'lesson' ? activity.lesson.steps[activity.step] : undefined;
     this.player.store.set({
       names: this.namesFor(activity, spec, system!),
       panelTitles: step?.panels,
     });
-    const { faults, warnings: notices, notes = [] } = reply;
-    const seeds = spec.scenario === this.state.spec.scenario ? this.state.seeds : [];
+    const { faults, warnings, notes = [] } = reply;
     this.store.set({
       spec: reply.spec,
       faults,
       system,
       activity,
-      notices,
+      notices: [...warnings, ...sourceNotices],
       notes,
       codeError: undefined,
       isOutdated: false,
       edit: undefined,
       sameUntilUs,
-      seeds,
+      seeds: this.seedsFor(spec),
       isBusy,
     });
     if (activity.kind === 'challenge') void this.grade(request);
     return true;
+  }
+
+  /** Returns the verdicts of the tried seeds, unless a run differs by more than its seed. */
+  private seedsFor(spec: RunSpec): SessionState['seeds'] {
+    const { spec: before, seeds } = this.state;
+    return [before, withSeed(before, spec.seed)].some((one) => isSameSpec(one, spec)) ? seeds : [];
+  }
+
+  /** Says why the source code disappears, if a run lacks it and the settled one has it. */
+  private sourceNotices({ data }: RunModel): string[] {
+    if (this.settled === undefined || !hasSource(this.settled.data) || hasSource(data)) return [];
+    if (this.config.local === undefined)
+      return ['This run shows no code, because the page has recorded only the run that it opens.'];
+    const hasPassed = data.about.result.verdict === 'pass';
+    return hasPassed ? ['This run shows no code, because only a failed run is recorded.'] : [];
   }
 
   /** Returns the page's recording if `spec` describes it, and otherwise simulates the run. */
@@ -319,7 +280,7 @@ export class Session {
     if (sameUntilUs <= player.cursorUs) return sameUntilUs;
     const { position, isPlaying } = player.state;
     this.display(reply.spec, model, false);
-    this.store.set({ spec: reply.spec, faults: reply.faults });
+    this.store.set({ spec: reply.spec, faults: reply.faults, seeds: this.seedsFor(reply.spec) });
     if (player.state.view === 'cluster') player.seek(position);
     if (isPlaying) player.play();
     return sameUntilUs;
@@ -433,7 +394,10 @@ export class Session {
     // Such a move could undo the faults that set the challenge up.
     if (moves.some(isFaultMove)) return FREE_PLAY;
     const attempt = attemptSpec(activity.lesson.challenge!, moves);
-    return isSameSpec(spec, attempt) ? { kind: 'challenge', lesson: activity.lesson } : FREE_PLAY;
+    if (!isSameSpec(spec, attempt)) return FREE_PLAY;
+    // One more move does not make the moves of the solution or of a link the user's own.
+    const isBorrowed = moves.length > 0 && (activity.showsSolution ?? activity.isBorrowed);
+    return { kind: 'challenge', lesson: activity.lesson, isBorrowed };
   }
 
   private showError({ message, isInCode }: ErrorReply): void {
@@ -484,7 +448,7 @@ export class Session {
       ? await this.query({ kind: 'milestones', lesson: lesson.name, spec })
       : undefined;
     if (request !== this.requests) return;
-    if (outcome === 'solved' && activity.showsSolution !== true && activity.isFromLink !== true)
+    if (outcome === 'solved' && activity.showsSolution !== true && activity.isBorrowed !== true)
       saveProgress(lesson.name, { isSolved: true });
     this.store.set({ activity: { ...activity, outcome, reached: milestones?.reached } });
   }

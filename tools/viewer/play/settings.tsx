@@ -46,7 +46,7 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
         </select>
       </label>
       <p class="fine-print">
-        {result.experiment === undefined
+        {spec.experiment === undefined
           ? scenario?.description
           : `The controls below keep the experiment: ${result.experiment}`}
       </p>

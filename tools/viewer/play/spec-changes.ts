@@ -1,9 +1,9 @@
 /** Functions that return a `RunSpec` (the inputs of a run) with other moves or another seed. */
 import type { MessageOverride } from '../../../sim/index.ts';
+import { MOVE_ID } from '../../../framework/definitions/define/move-id.ts';
 import {
   isFaultMove,
   isMessageMove,
-  MOVE_ID,
   moveId,
   keyOf,
   type MessageMove,

@@ -17,6 +17,7 @@ import {
 } from '../../../definitions/measure/work-record.ts';
 import type { RunResult } from '../../../definitions/judge/result.ts';
 import { titleOfPlan } from '../../experiment/identity.ts';
+import { MOVE_ID } from '../../../definitions/define/move-id.ts';
 import { nameOfFault } from '../../experiment/named-faults.ts';
 import { faultSettings, optionName } from '../../experiment/fault-options.ts';
 import type { FaultAction } from '../../../../sim/index.ts';
@@ -141,7 +142,7 @@ export function experimentFields(
   return { experiment, bytesSaved, measured, latency };
 }
 
-/** Returns the faults of an experiment's options and file that hit something, except `random`. */
+/** Returns the faults of an experiment's options, file and moves that hit, except `random`. */
 function namedActions({
   plan,
   world,
@@ -156,6 +157,8 @@ function namedActions({
     if (ineffective.has(id)) return [];
     if (listed.some((one) => one.id === id))
       return { ...fault, name: world.describedFault(id).text };
+    if (id.startsWith(MOVE_ID))
+      return { ...fault, name: nameOfFault({ ...fault, id: world.describedFault(id).text }) };
     const isNamed = options.some(
       (name) => id.startsWith(`${name} `) && !id.startsWith(`${name} random`),
     );
