@@ -8,7 +8,7 @@ import { checkHistory } from '../definitions/judge/check-history.ts';
 import { readHistoryFile } from '../definitions/judge/read-history-file.ts';
 import { historyJson } from './history-json.ts';
 
-const value = fc.constantFrom<unknown>('a', 'b', 0, 1n, NaN, null, new Set([1]), new Set([2]));
+const value = fc.constantFrom<unknown>('a', 'b', 0, 1n, Infinity, null, new Set([1]), new Set([2]));
 const text = fc.constantFrom('a', 'b', '');
 const version = fc.constantFrom(0, 1, 2);
 const loose = fc.constantFrom<unknown>(

@@ -95,7 +95,7 @@ describePages('the work in the page of the labs', (pages) => {
     await waitForText(receiver, '.cm-content', '// mine');
   });
 
-  test("a lab neither sends nor shows another lab's files, and they do not outdate it", async () => {
+  test("another lab's files are neither sent nor shown, and outdate nothing", async () => {
     const page = await visit('3A');
     await replaceCode(page, `import './raft/timing.ts';\n${example('raft')}`);
     await addFile(page, 'raft/timing', '// my timing');

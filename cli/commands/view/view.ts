@@ -304,7 +304,7 @@ async function pageOf(
   };
 }
 
-/** Keeps the user's absolute paths out of a page, and on request their code. Pages are passed on. */
+/** Removes the user's absolute paths, and on request their code, because pages are passed on. */
 function forDownload(report: PageReport, source: boolean = true): PageReport {
   const { plan } = report;
   return {

@@ -1,5 +1,6 @@
 /** Defines every measurement of a service, for the terminal, the JSON and the pages. */
 import { percentile } from '../../common/percentile.ts';
+import { lowerBound } from '../../common/lists.ts';
 import { sum } from '../../common/sum.ts';
 import { lengthMs, longestIn, outagesOf, overlaps, waitsOf, type IntervalUs } from './outages.ts';
 import {
@@ -82,6 +83,9 @@ export interface Measurements {
  * operations in flight at its end.
  */
 export const TOLERANCE = 0.05;
+
+/** Two times that are closer than this are the same, in µs. */
+const SAME_US = 0.001;
 
 /** An outage follows the end of a fault if it starts within this time, in µs. */
 const AT_END_US = 1_000_000;
@@ -204,14 +208,13 @@ function recoveriesOf(
 ): Recovery[] {
   if (windows.length === 0) return [];
   // An outage belongs to the end of a fault only if no other change of the faults can explain it.
+  const starts = faultTimes.map(({ fromUs }) => fromUs).toSorted((a, b) => a - b);
+  const ends = faultTimes.map(({ untilUs }) => untilUs).toSorted((a, b) => a - b);
   const follows = (outage: IntervalUs, { untilUs }: FaultWindow): boolean =>
     outage.fromUs >= untilUs &&
     outage.fromUs < untilUs + AT_END_US &&
-    !faultTimes.some(
-      (other) =>
-        (other.fromUs >= untilUs && other.fromUs < outage.untilUs) ||
-        (other.untilUs > untilUs && other.untilUs <= outage.fromUs),
-    );
+    (starts[lowerBound(starts, untilUs)] ?? Infinity) >= outage.untilUs &&
+    (ends[lowerBound(ends, untilUs + SAME_US)] ?? Infinity) > outage.fromUs;
   const usual = outages.filter((one) =>
     windows.every((window) => !overlaps(one, window) && !follows(one, window)),
   );
