@@ -29,7 +29,7 @@ export interface WatcherData {
   readonly isQueued: Int32Array;
   /** The hang limit, in ms. */
   readonly hangMs: Int32Array;
-  /** Set to 1 if the code is terminated without a call of the handler, because its stack is full. */
+  /** Set to 1 if the code is terminated without a call of the handler, as its stack is full. */
   readonly isOverflowed: Int32Array;
   /** Node's ID of the test's thread. */
   readonly threadId: number;

@@ -50,7 +50,7 @@ const settled = Promise.resolve();
 const inMicrotask = settled.then.bind(settled);
 // During a run, `Atomics.wait` is simulated.
 const { wait } = Atomics;
-let watcher: Promise<void> | undefined;
+let watcher: Promise<Worker> | undefined;
 let supervised: Supervised | undefined;
 /** The tail of the queue of work. The watcher follows one run at a time. */
 let lastWork: Promise<unknown> = Promise.resolve();
@@ -73,8 +73,10 @@ export function withinLimits<T>(
     if (call !== undefined) call.waitedMs += realTimeMs() - queuedAtMs;
     // At a breakpoint, code does not return for as long as the user looks at it.
     if (isDebugged()) return await work({ host: nodeHost() });
-    await (watcher ??= startWatcher());
-    const outcome = await supervise(work, call);
+    const worker = await (watcher ??= startWatcher());
+    // Once the watcher has terminated the code, only its message can keep this thread alive.
+    worker.ref();
+    const outcome = await supervise(work, call).finally(() => worker.unref());
     return 'excess' in outcome ? onExcess(outcome.excess) : outcome.value;
   });
   lastWork = next.catch(() => {});
@@ -149,7 +151,7 @@ function supervise<T>(
 }
 
 /** Resolves once the watcher is running, because code could fill the heap before that. */
-function startWatcher(): Promise<void> {
+function startWatcher(): Promise<Worker> {
   // V8's unrolling can remove the check for interrupts from a loop.
   setFlagsFromString('--no-turboshaft-loop-unrolling');
   // A test runner may load this module several times in one thread.
@@ -171,7 +173,7 @@ function startWatcher(): Promise<void> {
     });
     worker.once('message', () => resolve());
     worker.on('message', abandonIfOverflowed);
-  }).then(() => worker.unref());
+  }).then(() => worker);
 }
 
 /** Compiles the watcher's sources, because a test runner's loader may not reach a new thread. */
@@ -215,7 +217,8 @@ function abandonIfOverflowed(): void {
   leaveAllGuards();
   const reader = new WatchdogReader(memory);
   const excess = hangExcess(reader.factor * Atomics.load(shared.hangMs, 0));
-  const what = `${excess.what}. Its stack was full, so look for a recursion that catches its own overflow`;
+  const advice = 'Its stack was full, so look for a recursion that catches its own overflow';
+  const what = `${excess.what}. ${advice}`;
   supervised?.abandon(killedFinding(reader.lastSeen(), { ...excess, what }, ''));
 }
 
