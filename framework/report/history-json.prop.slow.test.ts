@@ -29,7 +29,7 @@ const is = fc.constant;
 const CALLS = {
   register: fc.oneof(
     call({ op: is('write'), value }, fc.constantFrom<unknown>({}, true)),
-    call({ op: is('read') }, fc.oneof(value, fc.record({ value }))),
+    call({ op: is('read') }, fc.oneof(value, fc.record({ value }), is({ value: undefined }))),
   ),
   counter: fc.oneof(
     call({ op: is('add'), delta: is(1) }, is({})),

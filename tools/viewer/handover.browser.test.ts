@@ -1,11 +1,13 @@
 /** Tests that a page keeps the run that it shows, and hands that run to a terminal or a link. */
+import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { run, SHRINKING } from '../../cli/testing/built-command.ts';
 import { CONFIG_ID, type PlaygroundConfig } from '../../framework/report/page/playground-config.ts';
+import { packageFile } from '../../framework/common/node-package-file.ts';
 import { encodeRun } from './play/address.ts';
 import { folderWith, serve } from './testing/node-own-code.ts';
 import { describePages } from './testing/node-pages.ts';
@@ -181,6 +183,25 @@ describePages('a run on a page', (pages) => {
     await remove.click();
     await waitForText(page, 'h1', /pass\s+raft\/chaos-3 \(edited\)/i);
     await waitForText(page, '.notices', 'This run shows no code');
+  });
+
+  test("the tab Test of a property has each call's result, and the failure", async () => {
+    const cwd = folderWith('LICENSE');
+    const labs = pathToFileURL(packageFile('dist/tools/testing/labs.js')).href;
+    const source = `import { withCluster } from '${labs}';
+      await withCluster('kv', { seed: 1 }, async (cluster) => {
+        if ((await cluster.client().put('k', 'v', 0)) === 'OK') throw new Error('not wanted');
+      });`;
+    writeFileSync(join(cwd, 'property.mjs'), source);
+    spawnSync(process.execPath, ['property.mjs'], { cwd });
+    const page = await view(cwd);
+    await openTab(page, 'Test');
+
+    await waitForText(
+      page,
+      '[role=tabpanel]',
+      /c0\.put\("k", "v", 0\) returns "OK"[^]*✗ .*not wanted/,
+    );
   });
 
   test('the logs of a long run show the entries at the index that has failed', async () => {

@@ -77,10 +77,11 @@ describePages('the progress in lessons', (pages) => {
     // oxlint-disable-next-line no-await-in-loop -- each click reveals the next hint
     while (await hint.isVisible()) await hint.click();
     await clickButton(page, 'Play the solution');
-    await waitForText(page, '.guide', 'The solution');
+    await page.locator('[data-outcome=solved]').waitFor({ state: 'attached' });
+    await clickButton(page, 'Step back');
     await page.locator('[data-node]').last().press('Enter');
     await page
-      .getByRole('button', { name: /^(Crash|Restart)/ })
+      .getByRole('button', { name: /^Crash/ })
       .first()
       .click();
     await waitForText(page, '.guide', 'Your moves');
