@@ -26,8 +26,8 @@ const FILES = {
       },
       otherLab: (code) => withCluster('raft', code, (cluster) => cluster.leader()),
     };
-    const whose = (call) =>
-      call.then(() => 'reference', ({ message }) => /still unwritten/.test(message) ? 'project' : message);
+    const ofError = ({ message }) => (/still unwritten/.test(message) ? 'project' : message);
+    const whose = (call) => call.then(() => 'reference', ofError);
     const outcomes = {};
     for (const [name, call] of Object.entries(calls))
       outcomes[name] = [await whose(call({})), await whose(call({ implementation: 'reference' }))];
