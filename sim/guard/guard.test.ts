@@ -94,7 +94,7 @@ function globals(): unknown[] {
     [AbortSignal, ['timeout']],
     [process.hrtime, ['bigint']],
     [Date, ['now']],
-    [globalThis, ['sessionStorage']],
+    [globalThis, ['sessionStorage', 'File']],
     [navigator, ['language', 'hardwareConcurrency']],
     [String.prototype, ['localeCompare']],
     [Number.prototype, ['toLocaleString']],
@@ -115,14 +115,15 @@ function makeWorld(program: Program, options: Partial<WorldOptions> = {}): World
   return world;
 }
 
-test('node code may test for features, and use events and files without their times', async () => {
+test('node code may test for features, and use events and files without real times', async () => {
   let seen: unknown[] = [];
   const world = makeWorld(() => {
     seen = [typeof sessionStorage, typeof navigator.userAgent, new File([], 'a').name];
     seen.push(new EventTarget().dispatchEvent(new Event('a')), String(new Temporal.Instant(0n)));
+    seen.push(typeof sessionStorage.getItem, new File([], 'a', { lastModified: 5 }).lastModified);
   });
   await world.run();
-  expect(seen).toEqual(['object', 'string', 'a', true, '1970-01-01T00:00:00Z']);
+  expect(seen).toEqual(['object', 'string', 'a', true, '1970-01-01T00:00:00Z', 'function', 5]);
 });
 
 describe('node code that uses a host global', () => {
