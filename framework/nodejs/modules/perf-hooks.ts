@@ -12,12 +12,30 @@ interface Entry {
   readonly entryType: string;
   readonly startTime: number;
   readonly duration: number;
+  readonly detail: unknown;
+}
+
+interface MarkOptions {
+  readonly startTime?: number;
+  readonly detail?: unknown;
+}
+
+interface MeasureOptions {
+  readonly start?: unknown;
+  readonly end?: unknown;
+  readonly duration?: number;
+  readonly detail?: unknown;
 }
 
 const recorded = perProcess(() => ({ entries: [] as Entry[] }));
 
-function record(name: string, entryType: string, startTime: number, end = startTime): Entry {
-  const entry = { name, entryType, startTime, duration: end - startTime };
+function record(
+  name: string,
+  entryType: string,
+  [startTime, end]: readonly [number, number],
+  detail: unknown = null,
+): Entry {
+  const entry = { name, entryType, startTime, duration: end - startTime, detail };
   recorded().entries.push(entry);
   return entry;
 }
@@ -33,6 +51,13 @@ function clear(type: string, name: string | undefined): void {
 function timeOf(mark: unknown): number | undefined {
   if (typeof mark === 'number') return mark;
   return recorded().entries.findLast((entry) => entry.name === mark)?.startTime;
+}
+
+/** Returns the start and the end of a measure, of which a duration can replace either. */
+function spanOf({ start, end, duration }: MeasureOptions): [number, number] {
+  const [from, to] = [timeOf(start), timeOf(end)];
+  if (duration === undefined) return [from ?? 0, to ?? uptimeMs()];
+  return to === undefined ? [from ?? 0, (from ?? 0) + duration] : [to - duration, to];
 }
 
 /** Simulated code takes no time, so the event loop is always idle. */
@@ -61,10 +86,13 @@ export const performance: object = {
     timeOrigin: timeOrigin(),
     eventLoopUtilization: eventLoopUtilization(),
   }),
-  mark: (name: string) => record(name, 'mark', uptimeMs()),
-  measure(name: string, from?: string | { start?: unknown; end?: unknown }, to?: string) {
-    const { start, end } = typeof from === 'object' ? from : { start: from, end: to };
-    return record(name, 'measure', timeOf(start) ?? 0, timeOf(end) ?? uptimeMs());
+  mark(name: string, options?: MarkOptions | null) {
+    const time = options?.startTime ?? uptimeMs();
+    return record(name, 'mark', [time, time], options?.detail);
+  },
+  measure(name: string, from?: string | MeasureOptions, to?: string) {
+    const options = typeof from === 'object' ? from : { start: from, end: to };
+    return record(name, 'measure', spanOf(options), options.detail);
   },
   getEntries: () => [...recorded().entries],
   getEntriesByName: (name: string) => recorded().entries.filter((entry) => entry.name === name),
