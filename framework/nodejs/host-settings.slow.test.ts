@@ -6,6 +6,7 @@ import { simulatorOf, writeSources } from './testing/run-sources.ts';
 
 const file = writeSources({
   'main.cjs': 'console.log(Temporal.Now.instant().toString(), Date.now() === Date.UTC(2025, 0))',
+  'glob.cjs': `require('path').matchesGlob('a', '*'); console.log(Math.random())`,
   'locale.scenario.mjs': `
     import { defineScenario } from 'faultlab';
     import { nodeProgram } from 'faultlab/nodejs';
@@ -25,6 +26,14 @@ test("fake timers do not replace a program's clocks", async () => {
   onTestFinished(() => void vi.useRealTimers());
 
   expect((await simulatorOf(file)([''])).lines).toEqual(['2025-01-01T00:00:00Z true']);
+});
+
+test("a thread's first match of a pattern draws no random number of the program", async () => {
+  const run = async () => (await simulatorOf(file)([''], {}, { entry: 'glob.cjs' })).lines;
+  const first = await run();
+
+  expect(first).toEqual([expect.stringMatching(/^0\./)]);
+  expect(await run()).toEqual(first);
 });
 
 test("a program does not see the host's zone and locale", () => {

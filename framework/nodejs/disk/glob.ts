@@ -1,10 +1,9 @@
 /** Finds the entries of the simulated disk that match a pattern, as `fs.glob` does. */
 import type { Dirent } from 'node:fs';
 import { posix } from 'node:path';
-import picomatch from 'picomatch';
 import { argumentError, requireType } from '../runtime/errors.ts';
 import { nameOf } from './arguments.ts';
-import { fileSystem } from './file-system.ts';
+import { fileSystem, type Kind } from './file-system.ts';
 import { direntOf } from './stats.ts';
 
 interface GlobOptions {
@@ -14,9 +13,15 @@ interface GlobOptions {
   readonly withFileTypes?: boolean;
 }
 
-/** As in Node.js, a wildcard does not match a leading dot, and a leading `!` does not negate. */
-const matcherOf = (pattern: string | readonly string[]): ((path: string) => boolean) =>
-  picomatch(pattern, { nonegate: true, windows: false });
+// Node.js loads its matcher on first use, which calls `Math.random`. If that happened in a run, by
+// `fs.glob` or `path.matchesGlob`, the run would draw other random numbers than its repetition.
+posix.matchesGlob('', '');
+
+/** Returns true if a path matches. A pattern such as `src/**` also matches the folder itself. */
+function isMatch(path: string, pattern: string, kind: Kind): boolean {
+  const names = kind === 'directory' ? [path, `${path}/`] : [path];
+  return names.some((name) => posix.matchesGlob(name, pattern));
+}
 
 /** Validates the arguments of `fs.glob`, and returns a function that does the search. */
 export function glob(given: unknown, options: GlobOptions = {}): () => (string | Dirent)[] {
@@ -27,7 +32,9 @@ export function glob(given: unknown, options: GlobOptions = {}): () => (string |
   const { cwd = '.', withFileTypes } = options;
   return () => {
     const root = posix.resolve(fileSystem().cwd, nameOf(cwd));
-    const found = patterns.flatMap((pattern) => matches(posix.normalize(pattern), root, options));
+    const found = patterns
+      .filter(Boolean)
+      .flatMap((pattern) => matches(posix.normalize(pattern), root, options));
     return [...new Set(found)].map((path) => (withFileTypes ? direntAt(root, path) : path));
   };
 }
@@ -41,7 +48,6 @@ function direntAt(root: string, path: string): Dirent {
 function matches(pattern: string, root: string, options: GlobOptions): string[] {
   const files = fileSystem();
   const { maxDepth = Infinity } = options;
-  const isMatch = matcherOf(pattern.replace(/(?<=.)\/$/, ''));
   const isExcluded = exclusionOf(root, options);
   const isRecursive = pattern.includes('**');
   const found: string[] = [];
@@ -49,9 +55,9 @@ function matches(pattern: string, root: string, options: GlobOptions): string[] 
     const resolved = posix.resolve(root, path);
     const kind = files.kindOf(resolved);
     const depth = posix.relative(root, resolved).match(/[^/]+/g)?.length ?? 0;
-    if (kind === undefined || depth > maxDepth || isExcluded(path)) return;
-    const isWanted = path === '.' ? /^(\*\*|\.)\/?$/.test(pattern) : isMatch(path);
-    if (isWanted && (kind === 'directory' || !pattern.endsWith('/'))) found.push(path);
+    if (kind === undefined || depth > maxDepth || isExcluded(path, kind)) return;
+    const isWanted = path === '.' ? /^(\*\*|\.)\/?$/.test(pattern) : isMatch(path, pattern, kind);
+    if (isWanted) found.push(path);
     const hasDeeperMatches = isRecursive || slashesIn(path) <= slashesIn(pattern);
     if (kind !== 'directory' || !hasDeeperMatches) return;
     for (const name of files.list(resolved)) visit(posix.join(path, name));
@@ -65,11 +71,11 @@ function matches(pattern: string, root: string, options: GlobOptions): string[] 
 const slashesIn = (path: string): number => path.split('/').length - 1;
 
 /** Returns a function that returns true for a path that the search must skip, with its contents. */
-function exclusionOf(root: string, options: GlobOptions): (path: string) => boolean {
+function exclusionOf(root: string, options: GlobOptions): (path: string, kind: Kind) => boolean {
   const { exclude = [], withFileTypes } = options;
   if (typeof exclude !== 'function') {
-    const isMatch = matcherOf(exclude.map((pattern) => posix.resolve(root, pattern)));
-    return (path) => isMatch(posix.resolve(root, path));
+    const patterns = exclude.map((pattern) => posix.resolve(root, pattern));
+    return (path, kind) => patterns.some((one) => isMatch(posix.resolve(root, path), one, kind));
   }
   // Node.js passes sometimes the name of an entry, and sometimes its path.
   return (path) =>

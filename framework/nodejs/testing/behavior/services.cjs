@@ -4,10 +4,14 @@ const fs = require('node:fs');
 const util = require('node:util');
 const { run, codeOf, sleep, event } = require('./cases.cjs');
 
-const FILES = ['a.js', 'b.txt', '.hidden.js', 'src/c.js', 'src/lib/d.js', 'src/.e/f.js', '!g.js'];
+const FILES = [
+  ...['a.js', 'b.txt', '.hidden.js', 'src/c.js', 'src/lib/d.js', 'src/.e/f.js', '!g.js'],
+  ...['a(1).js', '1.log', '2.log', '10.log', '11.log'],
+];
 const PATTERNS = [
   ...['*.js', './*.txt', '**/*.js', '**', 'src/**', 'src/*', '*/', '**/', 'src/lib/d.js', 'src'],
   ...['{a,b}.*', '.*', '[ab].j?', '!g.js', 'none/*', '*/*/*.js', '../tree/*.txt', '@(a|c).js'],
+  ...['[!a].*', '!(a).js', '{2..10}.log', '**.js', 'a(1).*', ''],
   ['*.js', 'a.*'],
 ];
 const outcomes = async (promises) =>
@@ -91,6 +95,15 @@ void run({
       log(limited.pendingCount, limited.activeCount, limited.hasImmediateCapacity());
       log(await outcomes(calls), options === drop || performance.now() - started > 150);
     }
+  },
+  'a mark and a measure have the given times'(log) {
+    const marked = performance.mark('a', { startTime: 5, detail: 'x' });
+    const spans = [
+      { start: 'a', duration: 2, detail: 1 },
+      { end: 'a', duration: 2 },
+    ];
+    for (const entry of [marked, ...spans.map((span) => performance.measure('b', span))])
+      log(entry.startTime, entry.duration, entry.detail);
   },
   'sessionStorage stores strings'(log) {
     sessionStorage.setItem('a', 1);

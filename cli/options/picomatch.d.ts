@@ -2,6 +2,6 @@
 declare module 'picomatch' {
   export default function picomatch(
     pattern: string | readonly string[],
-    options?: Readonly<Partial<Record<'dot' | 'noextglob' | 'nonegate' | 'windows', boolean>>>,
+    options?: { readonly dot?: boolean; readonly noextglob?: boolean },
   ): (path: string) => boolean;
 }
