@@ -5,7 +5,7 @@ import { Registry } from '../../framework/pack/registry.ts';
 import { packs } from '../../scenarios/node-catalogue.ts';
 import { ClusterFailed, clustersFor } from '../testing/labs.ts';
 import { cpuNs, median } from './measure.ts';
-import { BODIES, type Lab } from '../testing/property-bodies.ts';
+import { BODIES, type Lab } from '../testing/node-property-bodies.ts';
 import type { Table } from './table.ts';
 
 const RUNS = 100;

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { loadDesign } from '../../scenarios/testing/designs/design.ts';
 import { designs } from '../../scenarios/testing/designs/designs.ts';
 import { ClusterFailed, clustersFor, loadImplementation } from '../testing/labs.ts';
-import { BODIES, type Lab } from '../testing/property-bodies.ts';
+import { BODIES, type Lab } from '../testing/node-property-bodies.ts';
 import { checkProperty } from '../test-support/check-property.ts';
 
 const isDeep = process.env['FAULTLAB_DEEP'] === '1';

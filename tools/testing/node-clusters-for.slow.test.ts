@@ -2,7 +2,9 @@ import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { checkProperty } from '../test-support/check-property.ts';
 import { schedules } from '../../framework/definitions/define/world-choices.ts';
-import { BODIES, type Lab } from './property-bodies.ts';
+import { loadDesign } from '../../scenarios/testing/designs/design.ts';
+import { designs } from '../../scenarios/testing/designs/designs.ts';
+import { BODIES, type Lab } from './node-property-bodies.ts';
 import { ClusterFailed, clustersFor, withCluster, type ClusterOptions } from './labs.ts';
 
 const LABS = Object.keys(BODIES) as Lab[];
@@ -151,6 +153,13 @@ describe('withCluster', () => {
     for (const schedule of schedules)
       for (const seed of schedule === 'random' ? [1, 2, 3, 4] : [1])
         await BODIES[lab]({ seed, schedule });
+  });
+
+  test('lets a Raft without files of its own read its persister late on disk storage', async () => {
+    const design = designs.find(({ name }) => name === 'Raft that takes harmless liberties')!;
+    const options = { storage: 'disk', implementation: await loadDesign(design) } as const;
+
+    await expect(BODIES.raft(options)).resolves.toBeUndefined();
   });
 
   test.each(['types', 'to', 'filter'])('rejects a function as the %s of a fault', async (field) => {
