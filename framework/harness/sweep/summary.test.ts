@@ -200,6 +200,21 @@ describe('the summary of a sweep', () => {
     });
   });
 
+  test("a check's violation stands for its group, even if an undecided run is smaller", () => {
+    const undecided = { ...failure('a', 5, '1'), verdict: 'unknown' } as const;
+    const results = [undecided, failure('a', 50, '2'), { ...undecided, seed: '3' }];
+    const { groups } = summarise('adhoc', results, [], false);
+
+    expect(groups.map(({ count, smallest }) => [count, smallest.seed])).toEqual([[3, '2']]);
+  });
+
+  test('names the calls of added handlers only if all runs pass', () => {
+    const results = [0, 2].map((txn) => resultOf({ handlers: { txn, scan: 0 } }));
+
+    expect(summarise('s', results, [], false).handlers).toEqual({ txn: 2, scan: 0 });
+    expect(summarise('s', [...results, failure('a', 5, '3')], [], false).handlers).toBeUndefined();
+  });
+
   test('an expected violation is not a failure', () => {
     const wanted = { verdict: 'violation', expected: 'violation' } as const;
     const summary = summarise('adhoc', [resultOf(wanted)], [], false);
