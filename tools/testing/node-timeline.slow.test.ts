@@ -103,6 +103,19 @@ describe('a task is stuck only if nothing can wake it', () => {
   });
 });
 
+test.for<[string, string, () => PromiseLike<unknown>]>([
+  ['a constructed promise', 'a promise from your code', never],
+  ['withResolvers', 'a promise from your code', () => Promise.withResolvers().promise],
+  // oxlint-disable-next-line unicorn/no-thenable -- A query builder returns such an object.
+  ['a thenable', 'wait()', () => ({ then: () => {} }) as unknown as PromiseLike<unknown>],
+])('a task that awaits %s waits for %s', async ([, waitsFor, wait]) => {
+  const tasks = await tasksOf(async () => {
+    await wait();
+  });
+
+  expect(tasks).toMatchObject([{ waitsFor }]);
+});
+
 describe('polling', () => {
   test('a loop has the lines of its last round', async () => {
     const [task] = await tasksOf(async (env) => {
