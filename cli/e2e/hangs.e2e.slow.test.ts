@@ -1,7 +1,7 @@
 /** Tests the report of a hang, and the questions about it. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { run } from '../testing/built-command.ts';
 import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
@@ -35,8 +35,8 @@ async function finish(id) {
   await once(jobs, 'done');
 }
 createServer(async (request, response) => {
-  await finish(request.url);
-  response.end('ok');
+  await (request.url === '/part' ? response.write('a') : finish(request.url));
+  if (request.url !== '/part') response.end('ok');
 }).listen(3000);
 for (;;) await new Promise((resolve) => setTimeout(resolve, 100));`,
   'jobs.scenario.ts': `import { defineScenario } from 'faultlab';
@@ -50,6 +50,14 @@ export default defineScenario({
     t.addClient('c0', async (env) => {
       await env.sleep(500);
       await fetch('http://shop:3000/a');
+    });
+    t.addClient('c1', async (env) => {
+      await env.sleep(500);
+      await (await fetch('http://shop:3000/part')).text();
+    });
+    t.addClient('c2', async (env) => {
+      await env.sleep(500);
+      await fetch('http://shop:3000/part').then((response) => response.text());
     });
   },
 });`,
@@ -67,7 +75,23 @@ test('the report names the waiting lines of a Node.js program and of its client'
     /shop: server\.mjs:9 > finish server\.mjs:6\n +waits for once\(\) since 0\.5/,
   );
   expect(out).toMatch(/c0: jobs\.scenario\.ts:11\n +waits for fetch\(\) since 0\.500 s\n/);
+  // These clients have their responses, and wait for the bodies.
+  expect(out).toMatch(/c1: jobs\.scenario\.ts:15\n +waits for a promise since/);
+  expect(out).toMatch(/c2: jobs\.scenario\.ts:19\n +waits for a promise since/);
   expect(out).toContain('Polling: shop in server.mjs:12');
+});
+
+test('the shown part of a long hang reaches the last printed line that is new', async () => {
+  const printing = FILES['vote.scenario.ts'].replace("'vote'", "'printing'").replace(
+    'env.serve({ ask: () => false });',
+    `let n = 0;
+    env.serve({ ask: () => !!env.log(++n === 800 ? 'the queue is full' : 'request r' + n) });`,
+  );
+  writeFileSync(path.join(cwd, 'printing.scenario.ts'), printing);
+  const { out } = await run('run printing.scenario.ts', { cwd });
+
+  expect(out).toContain('The run is shown up to');
+  expect((await run('replay --grep queue', { cwd })).out).toContain('log: the queue is full');
 });
 
 describe('a long hang', () => {
@@ -91,6 +115,29 @@ describe('a long hang', () => {
 
     expect(result).toMatchObject({ digest, events, simMs: 70_000 });
     expect(await run(`diff ${saved}`, { cwd })).toMatchObject({ code: 0 });
+  });
+
+  test('is compared with a changed run only as far as its saved trace reaches', async () => {
+    const fixed = FILES['vote.scenario.ts'].replace(
+      'ask: () => false',
+      'ask: () => env.monotonic() > 9000',
+    );
+    writeFileSync(path.join(cwd, 'vote.scenario.ts'), fixed);
+    onTestFinished(() =>
+      writeFileSync(path.join(cwd, 'vote.scenario.ts'), FILES['vote.scenario.ts']),
+    );
+    const { code, out } = await run(`diff ${saved}`, { cwd });
+
+    expect(code).toBe(1);
+    expect(out).toMatch(
+      /compared up to event \d+.*\nAll .* are the same; the runs may differ in later/,
+    );
+  });
+
+  test('says which part of it a search has covered', async () => {
+    const { out } = await run(`replay ${saved} --grep absent`, { cwd });
+
+    expect(out).toMatch(/No value or name in the run up to 2\.1\d+ s contains/);
   });
 
   test.for([

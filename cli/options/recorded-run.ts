@@ -17,11 +17,10 @@ export function isRecorded(folder: string): boolean {
 }
 
 /**
- * Reads a saved run from its files, without running anything. `gap` is a sentence about a trace
- * that lacks the loop of a hang.
+ * Reads a saved run from its files, without running anything.
  * @throws FileError
  */
-export function recordedRun(folder: string): ComparedRun & { readonly gap: string | undefined } {
+export function recordedRun(folder: string): ComparedRun {
   const [resultFile, planFile] = ['result.json', 'plan.json'].map((name) => join(folder, name)) as [
     string,
     string,
@@ -39,11 +38,8 @@ export function recordedRun(folder: string): ComparedRun & { readonly gap: strin
   }
   const trace = new Trace(header.level);
   for (const record of upgradedTrace(records, 'simulator')) trace.record(record);
-  const { lastTracedEvent: last } = result;
-  const gap = last
-    ? `The saved trace ends at event ${last}, after which the run repeats itself.`
-    : undefined;
-  return { name: 'saved run', plan, result, trace, history: historyOf(folder), gap };
+  const lastEvent = result.lastTracedEvent;
+  return { name: 'saved run', plan, result, trace, history: historyOf(folder), lastEvent };
 }
 
 function traceOf(folder: string): string {

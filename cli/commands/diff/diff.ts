@@ -30,25 +30,17 @@ export async function diffCommand(
   const compared: ComparedRun[] = [];
   const interrupted = onInterrupt();
   let runs: Runs | undefined;
-  let omitsLoop = false;
   try {
     for (const side of sides) {
       const done = side.kind === 'recorded' ? recordedRun(side.folder) : undefined;
       if (done !== undefined) {
         compared.push({ ...done, name: side.name });
-        if (done.gap !== undefined) process.stderr.write(`Note: ${done.gap}\n`);
-        omitsLoop ||= done.gap !== undefined;
         continue;
       }
       const { subject } = side as Extract<DiffSide, { kind: 'run' }>;
       runs = await Runs.next(runs, subject.scenario, subject.choices, interrupted);
       const level = compared[0]?.trace.level ?? 'full';
-      const run = await runOnce(
-        runs,
-        { ...subject, job: { ...subject.job, omitsLoop } },
-        side.name,
-        level,
-      );
+      const run = await runOnce(runs, subject, side.name, level);
       if (run === undefined) return ExitCode.interrupted;
       compared.push(run);
     }

@@ -18,6 +18,7 @@ import { failureKey } from '../../../framework/definitions/judge/failure-key.ts'
 import { recordedForPage } from '../../../framework/report/page/page-recording.ts';
 import { MAX_RECORDS, runPage, type PageReport } from '../../../framework/report/page/run-page.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
+import { longLoopText } from '../../../framework/report/text/smaller-run.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
 import { recordRun, withoutRecording } from '../../../framework/harness/job/record-run.ts';
 import { showsCode, withoutCode } from '../../../framework/harness/job/shown-code.ts';
@@ -353,7 +354,7 @@ function driftedPage(
       remarks: [`This is a new run with the current code: ${drift}.`],
     });
   }
-  const { result, trace, history, gap } = recordedRun(folder);
+  const { result, trace, history, lastEvent } = recordedRun(folder);
   warn(`${drift}. Showing the saved run.`);
   const remark =
     `This is the saved run, because a new run differs: ${drift}. Logs, tables, source code ` +
@@ -361,7 +362,9 @@ function driftedPage(
   // The page offers no plan, because that would give the new run.
   const saved = { result, plan: undefined, history, trace: trace.toColumns(), spans: [] };
   const shown = { ...report, ...saved, picture: undefined, recording: undefined };
-  return pageOf(shown, options, { remarks: [remark, gap ?? []].flat() });
+  return pageOf(shown, options, {
+    remarks: [remark, longLoopText({ ...saved, lastEvent }) ?? []].flat(),
+  });
 }
 
 /** Returns the path of a page that the user has not named. It is always in `.faultlab/`. */

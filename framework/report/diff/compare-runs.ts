@@ -1,7 +1,8 @@
-import type { Trace } from '../../../sim/index.ts';
+import { Trace } from '../../../sim/index.ts';
 import type { HistoryLine } from '../../definitions/define/history.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
 import { identityOf, type RunResult } from '../../definitions/judge/result.ts';
+import { traceUntil } from '../../definitions/recording/settled-event.ts';
 import { Alignment, type Counts, type Difference } from './alignment.ts';
 import { compareOperations, type Operations } from './operations.ts';
 import { planChanges, type PlanChange } from './plan-changes.ts';
@@ -15,6 +16,8 @@ export interface ComparedRun {
   readonly result: RunResult;
   readonly trace: Trace;
   readonly history: readonly HistoryLine[];
+  /** Set if the trace ends with this event, because the run then only repeats itself. */
+  readonly lastEvent?: number | undefined;
 }
 
 /** The result of comparing two runs. */
@@ -23,6 +26,8 @@ export interface Comparison {
   readonly b: ComparedRun;
   /** True if the traces, digests, verdicts and reasons are all identical. */
   readonly isSame: boolean;
+  /** Set if only the events up to this one were compared, because a trace ends there. */
+  readonly lastEvent: number | undefined;
   readonly plans: readonly PlanChange[];
   readonly alignment: Alignment;
   readonly first: Difference | undefined;
@@ -32,13 +37,20 @@ export interface Comparison {
   readonly operations: Operations;
 }
 
-export function compareRuns(a: ComparedRun, b: ComparedRun): Comparison {
+/** Compares two runs. If a trace lacks the loop of a hang, both are compared up to its end. */
+export function compareRuns(runA: ComparedRun, runB: ComparedRun): Comparison {
+  const lastEvent =
+    runA.lastEvent && runB.lastEvent
+      ? Math.min(runA.lastEvent, runB.lastEvent)
+      : (runA.lastEvent ?? runB.lastEvent);
+  const [a, b] = [until(runA, lastEvent), until(runB, lastEvent)];
   const alignment = new Alignment(a.trace, b.trace);
   const first = alignment.first();
   return {
     a,
     b,
     isSame: first === undefined && identityOf(a.result) === identityOf(b.result),
+    lastEvent,
     plans: a.plan === undefined || b.plan === undefined ? [] : planChanges(a.plan, b.plan),
     alignment,
     first,
@@ -46,4 +58,9 @@ export function compareRuns(a: ComparedRun, b: ComparedRun): Comparison {
     counts: alignment.count(),
     operations: compareOperations(a.history, b.history),
   };
+}
+
+function until(run: ComparedRun, lastEvent: number | undefined): ComparedRun {
+  if (lastEvent === undefined) return run;
+  return { ...run, trace: Trace.from(traceUntil(run.trace.toColumns(), lastEvent)) };
 }

@@ -31,11 +31,18 @@ const VALUE_ROOM = 80;
  * @param width maximum line width in columns, at least 60
  */
 export function comparisonLines(comparison: Comparison, width: number): string[] {
-  const { a, b, alignment, first, substance, counts, isSame } = comparison;
+  const { a, b, alignment, first, substance, counts, isSame, lastEvent } = comparison;
   const lines = [...head('A', a, width), ...head('B', b, width), ...planLines(comparison, width)];
+  if (lastEvent !== undefined) {
+    const why = 'where the saved trace of a long hang ends';
+    lines.push(...fold(`The events are compared up to event ${lastEvent}, ${why}.`, width));
+  }
   if (isSame) return [...lines, `The runs are identical: ${events(counts.same)}.`];
   if (first === undefined) {
-    const why = 'the runs differ only in wake-ups, in the history or in the result of a check';
+    const why =
+      lastEvent === undefined
+        ? 'the runs differ only in wake-ups, in the history or in the result of a check'
+        : 'the runs may differ in later ones';
     return [...lines, ...fold(`All ${events(counts.same)} are the same; ${why}.`, width)];
   }
   const messages = [new Messages(a.trace), new Messages(b.trace)] as const;
