@@ -200,12 +200,15 @@ describe('the summary of a sweep', () => {
     });
   });
 
-  test("a check's violation stands for its group, even if an undecided run is smaller", () => {
+  test('a violation comes first, even if more runs are undecided', () => {
     const undecided = { ...failure('a', 5, '1'), verdict: 'unknown' } as const;
     const results = [undecided, failure('a', 50, '2'), { ...undecided, seed: '3' }];
     const { groups } = summarise('adhoc', results, [], false);
 
-    expect(groups.map(({ count, smallest }) => [count, smallest.seed])).toEqual([[3, '2']]);
+    expect(groups.map(({ count, smallest }) => [count, smallest.seed])).toEqual([
+      [1, '2'],
+      [2, '1'],
+    ]);
   });
 
   test('names the calls of added handlers only if all runs pass', () => {
