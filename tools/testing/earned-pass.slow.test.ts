@@ -1,5 +1,6 @@
 /** Tests the library's rules that keep a test from passing what it has not tested. */
 import assert from 'node:assert';
+import { setImmediate } from 'node:timers/promises';
 import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
@@ -118,5 +119,29 @@ describe('state from an earlier run', () => {
     });
 
     expect(summary.seeds).toBe(3);
+  });
+
+  test('is not reset during a run by a concurrent test that draws a plan', async () => {
+    const file = writeSources({
+      'steps.mjs': `
+        import { defineScenario } from 'faultlab';
+        let count = 0;
+        export default defineScenario({
+          name: 'steps',
+          description: 'counts for long enough to yield to the event loop',
+          setup() {},
+          async run(t) {
+            for (let i = 0; i < 20_000; i++) count++, await t.sleep(1);
+            t.expect('has counted every step', count === 20_000);
+          },
+        });`,
+    });
+    const scenario = await loadScenario(file('steps.mjs'));
+    const running = runScenario(scenario, 1);
+    const pending = Symbol('pending');
+    while ((await Promise.race([running, setImmediate(pending)])) === pending)
+      await fc.sample(plans(scenario), { numRuns: 1 });
+
+    expect((await running).result.verdict).toBe('pass');
   });
 });

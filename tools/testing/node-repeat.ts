@@ -43,20 +43,24 @@ interface RunCounts {
   runs: number;
   /** True once a run did not repeat. All later runs are then repeated. */
   hasDiffered: boolean;
-  /** The first run that has passed in the latest call of the library. */
-  first?: FirstPass;
+  /** The first run that has passed in each call of the library. */
+  readonly firstPasses: WeakMap<object, FirstPass>;
   readonly next: WeakMap<object, RunCounts>;
 }
 
 interface FirstPass {
-  readonly call: object;
   readonly result: RunResult;
   readonly repeat: () => Promise<Run>;
   /** True if a repetition has differed. Undefined until a failure has called for one. */
   hasChanged?: boolean;
 }
 
-const newCounts = (): RunCounts => ({ runs: 0, hasDiffered: false, next: new WeakMap() });
+const newCounts = (): RunCounts => ({
+  runs: 0,
+  hasDiffered: false,
+  firstPasses: new WeakMap(),
+  next: new WeakMap(),
+});
 const allCounts = newCounts();
 
 function countsOf(keys: readonly object[]): RunCounts {
@@ -100,10 +104,10 @@ export async function runRepeatably(
   const isSampled = own.runs++ % REPEAT_EVERY === 0;
   // A node that waits for a real timer looks as if it were stuck.
   const isSuspect = own.hasDiffered || check === 'deadlock';
-  if (call !== undefined && own.first?.call !== call && isAsExpected(first.result))
-    own.first = { call, result: first.result, repeat: () => execute(true) };
+  const earlier = call && own.firstPasses.get(call);
+  if (call !== undefined && earlier === undefined && isAsExpected(first.result))
+    own.firstPasses.set(call, { result: first.result, repeat: () => execute(true) });
   if (!mayRepeat(repeat)) return first;
-  const earlier = own.first?.call === call ? own.first : undefined;
   if (earlier !== undefined && !isAsExpected(first.result) && (await hasChanged(earlier)))
     return {
       ...first,
