@@ -217,6 +217,11 @@ describe('the results of one client', () => {
     ['a 404 before a write', 'pass', [[read(0)[0], { status: 404 }], write('a'), read('a')]],
     ['a 404 after a write', 'unknown', [write('a'), read('a'), [read(0)[0], { status: 404 }]]],
     ['ENOENT after a write', 'unknown', [write('a'), read('a'), [read(0)[0], { error: 'ENOENT' }]]],
+    [
+      'an error object with a 404 after a write',
+      'unknown',
+      [write('a'), read('a'), [read(0)[0], { error: { code: 'ERR_BAD_REQUEST', status: 404 } }]],
+    ],
     ['a 503 after a write', 'pass', [write('a'), read('a'), [read(0)[0], { status: 503 }]]],
     ['a missing key before a write', 'pass', [notFound, write('a'), read('a')]],
     ['a missing key after a write', 'unknown', [write('a'), read('a'), notFound]],
