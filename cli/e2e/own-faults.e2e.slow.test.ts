@@ -138,8 +138,7 @@ describe('a scenario whose script', () => {
 
 test("the search's faults end with the clients, and the scenario's own continue", async () => {
   const file = scenario(
-    `autoFaults: {},
-    world: { faults: [{ kind: 'cut', atMs: 0, from: 'watcher', to: 's', allowsLateNodes: true }] },
+    `world: { faults: [{ kind: 'cut', atMs: 0, from: 'watcher', to: 's', allowsLateNodes: true }] },
     async run(t) {
       t.addNode('watcher', (env) => env.serve({ probe: () => env.call('s', 'add', null) }));
       await t.clientsDone();
@@ -150,9 +149,37 @@ test("the search's faults end with the clients, and the scenario's own continue"
     },`,
     'while ((await add()) === undefined) await env.sleep(5);',
   );
-  const { code, out } = await sweep(file);
+  const { code, out } = await sweep(`${file} --faults auto`);
 
   expect([code, out]).toEqual([0, expect.stringMatching(/runs tried .* single faults/)]);
+  expect(out.replaceAll(/\s+/g, ' ')).toContain('any after the clients are done');
+});
+
+describe("the search's faults continue during a final restart", () => {
+  const autoFaults = { all: false, crash: ['s'] };
+  // Only a second crash, after the script's own, makes the server forget a request.
+  const script = `async run(t) {
+    await t.clientsDone();
+    t.restart('s');
+    const first = await t.call('s', 'add', null);
+    await t.sleep(10);
+    const second = await t.call('s', 'add', null);
+    t.expect('remembers', first === undefined || second !== first);
+  },`;
+
+  test('if the scenario sets autoFaults', async () => {
+    const file = scenario(`autoFaults: ${JSON.stringify(autoFaults)}, ${script}`, 'await add();');
+
+    expect((await sweep(file)).code).toBe(1);
+  });
+
+  test('if a test sets autoFaults, and not otherwise', async () => {
+    const loaded = await loadScenario(join(cwd, scenario(script, 'await add();')));
+    const options = { seed: 1, runs: 60, regressions: false, quiet: true } as const;
+
+    await expect(testProperty(loaded, { ...options, autoFaults })).rejects.toThrow('remembers');
+    expect((await testProperty(loaded, options)).search?.runs).toBe(60);
+  });
 });
 
 test('a lab is not searched, because its checks hold only under its own faults', async () => {

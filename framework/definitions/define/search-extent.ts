@@ -6,6 +6,8 @@ export interface SingleFaultCount {
   readonly total: number;
   /** The number of listed faults that have had no effect before the checks. Default: 0. */
   readonly ineffective?: number | undefined;
+  /** True if the run is so long that the list has only a sample of its late steps. */
+  readonly isSampled?: boolean | undefined;
 }
 
 /** How far a search for faults has got. */
@@ -42,5 +44,6 @@ function addCounts(first: SingleFaultCount, second: SingleFaultCount): SingleFau
     tried: first.tried + second.tried,
     total: Math.max(listed(first), listed(second)) - ineffective,
     ...(ineffective > 0 && { ineffective }),
+    ...((first.isSampled ?? second.isSampled) === true && { isSampled: true }),
   };
 }

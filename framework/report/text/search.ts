@@ -21,17 +21,17 @@ export function extentText(
 ): string {
   if (failedRun !== undefined)
     return `first failure found at run ${many(failedRun)} of ${many(runs)}`;
-  const { tried, total } = singleFaults;
+  const { tried, total, isSampled = false } = singleFaults;
+  const noun = isSampled ? 'sampled single fault' : 'single fault';
   const share = tried === total ? 'all' : `${many(tried)} of`;
   const singles =
-    total === 0 ? 'no single faults' : `${share} ${many(total, 'single fault')} of one schedule`;
+    total === 0 ? 'no single faults' : `${share} ${many(total, noun)} of one schedule`;
   const others = `${many(combinations, 'combination')} of faults`;
   return [
     `${many(runs, 'run')} tried ${singles}, and ${others}`,
     tried > 0 &&
       tried < total &&
-      `About ${many(roundedUp((runs * total) / tried))} runs would try every single fault` +
-        condition,
+      `About ${many(roundedUp((runs * total) / tried))} runs would try every ${noun}${condition}`,
   ]
     .filter((sentence) => sentence !== false)
     .join('. ');
@@ -80,7 +80,9 @@ export function untriedText(
     ...off.map((kind) => (kind in MEANINGS ? `${kind} (${MEANINGS[kind]})` : kind)),
     untried.isDiskPerfect && 'the loss of unsynced writes (the disk profile is set to perfect)',
     immunePeers.length > 0 && `any in the messages of ${someOf(immunePeers)}`,
-    untried.hasMessagesAfterHeal === true && 'any in the messages after healing',
+    untried.endsWithClients === true
+      ? 'any after the clients are done'
+      : untried.hasMessagesAfterHeal === true && 'any in the messages after healing',
     unreached.length > 0 && `kinds that are on but were in no run (${unreached.join(', ')})`,
   ].filter((name) => name !== false);
   const settings = [

@@ -115,14 +115,15 @@ test('each type of message comes before the second message of any type', async (
   expect(new Set(first.map(({ plan }) => plan.overrides[0]!.type)).size).toBe(4);
 });
 
-test('a long run lists a sample of its late steps', async () => {
+test('a long run lists a sample of its late steps, and says so', async () => {
   const scenario = storeWith({ loss: true });
   const base = await observe(makePlan(scenario, '1'), runnerOf(scenario));
   const groups = [...base.seen.sites.groups.values()];
   const { stored } = groups.find((group) => group.stored[0]!.kind === 'message')!;
   for (let atUs = 0; atUs < 200_000; atUs++) base.seen.sites.add({ ...stored[0]!, atUs });
-  const { total } = new SingleFaults(base).count;
+  const { total, isSampled } = new SingleFaults(base).count;
 
+  expect(isSampled).toBe(true);
   expect(total).toBeLessThan(51_000);
   expect(stored.at(-1)!.atUs).toBeGreaterThan(100_000);
 });

@@ -52,6 +52,11 @@ export class Sites {
   readonly groups: Map<string, SiteGroup> = new Map();
   private storedCount = 0;
 
+  /** True if some site was not stored. */
+  get isSampled(): boolean {
+    return this.groups.values().some(({ count, stored }) => stored.length < count);
+  }
+
   add(site: AimPoint): void {
     const key = `${site.kind} ${site.node} ${site.peer} ${site.type}`;
     let group = this.groups.get(key);
