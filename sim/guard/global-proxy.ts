@@ -71,22 +71,13 @@ export class GlobalProxy {
 export class GlobalGetter {
   private readonly holder: readonly string[];
   private readonly name: string;
-  private readonly get: (this: object) => unknown;
-  private real: (() => unknown) | undefined = undefined;
+  private readonly get: () => unknown;
 
-  /** @param read returns the property's value for an object, and may call the host's getter */
-  constructor(
-    holder: readonly string[],
-    name: string,
-    read: (object: object, real: () => unknown) => unknown,
-  ) {
+  constructor(holder: readonly string[], name: string, get: () => unknown) {
     this.holder = holder;
     this.name = name;
-    const readFrom = (object: object): unknown => read(object, () => this.real!.call(object));
-    this.get = function () {
-      return readFrom(this);
-    };
-    proxies.add(this.get);
+    this.get = get;
+    proxies.add(get);
   }
 
   /** Returns a function that restores the getter, or undefined if the host has no such getter. */
@@ -95,7 +86,6 @@ export class GlobalGetter {
     const object = resolve(this.holder);
     const property = object && Object.getOwnPropertyDescriptor(object, name);
     if (property?.get === undefined) return undefined;
-    this.real ??= property.get;
     Reflect.defineProperty(object!, name, { get });
     return () => void Reflect.defineProperty(object!, name, property);
   }

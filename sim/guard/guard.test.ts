@@ -71,7 +71,6 @@ const offences: [touched: string, instead: string, touch: () => unknown][] = [
   ['process.memoryUsage()', INSTEAD_OF_MACHINE, () => process.memoryUsage()],
   ['performance.mark()', CLOCK, () => performance.mark('a')],
   ['Event.prototype.timeStamp', CLOCK, () => new Event('a').timeStamp],
-  ['File.prototype.lastModified', CLOCK, () => new File([], 'a').lastModified],
   ['Navigator.prototype.language', INSTEAD_OF_MACHINE, () => navigator.language],
   ['sessionStorage', 'a variable or env.disk', () => sessionStorage.getItem('a')],
   ['Intl.DurationFormat()', INSTEAD_OF_LOCALE_FORMAT, () => new Intl.DurationFormat()],
@@ -94,7 +93,7 @@ function globals(): unknown[] {
     [AbortSignal, ['timeout']],
     [process.hrtime, ['bigint']],
     [Date, ['now']],
-    [globalThis, ['sessionStorage', 'File']],
+    [globalThis, ['sessionStorage']],
     [navigator, ['language', 'hardwareConcurrency']],
     [String.prototype, ['localeCompare']],
     [Number.prototype, ['toLocaleString']],
@@ -124,6 +123,14 @@ test('node code may test for features, and use events and files without real tim
   });
   await world.run();
   expect(seen).toEqual(['object', 'string', 'a', true, '1970-01-01T00:00:00Z', 'function', 5]);
+});
+
+test('node code may add a blob to a form under a file name', async () => {
+  const form = new FormData();
+  const world = makeWorld(() => form.append('upload', new Blob(['text']), 'a.txt'));
+  await world.run();
+  expect(world.failure).toBeUndefined();
+  expect(form.get('upload')).toMatchObject({ name: 'a.txt', size: 4 });
 });
 
 describe('node code that uses a host global', () => {

@@ -7,7 +7,6 @@ import {
 } from 'node:stream/web';
 import { runningNode } from '../running-node.ts';
 import { addHostHook } from '../runtime/host-hooks.ts';
-import { addStandIns } from '../runtime/stand-ins.ts';
 import { now } from '../runtime/date.ts';
 
 // Some packages call this with `new`, so it is not an arrow function.
@@ -69,10 +68,8 @@ const File = new Proxy(host.File, {
     return file;
   },
 });
-addStandIns(host.File.prototype, {
-  lastModified(this: object) {
-    return modifiedTimes.getOrInsertComputed(this, now);
-  },
+addHostHook(host.File.prototype, 'lastModified', function (this: object) {
+  return modifiedTimes.getOrInsertComputed(this, now);
 });
 
 /** The host's stream of a blob waits for the host's event loop between chunks. */

@@ -49,6 +49,8 @@ const parts = {
     form.set('a', 'b');
     const { headers } = new Response(form);
     const times = [new Event('a').timeStamp, new File([], 'a').lastModified];
+    form.append('c', new Blob(['d']), 'e');
+    times.push(form.get('c').lastModified);
     console.log(headers.get('content-type'), times, Buffer.from('abc').byteOffset);
   },
 };
@@ -94,7 +96,7 @@ test('a run gets no HTTP parser that an earlier run has changed', async () => {
 test("Node's classes show neither the host's clock nor its randomness", async () => {
   const first = await simulate(['host']);
   const second = await simulate(['host']);
-  expect(first.lines[0]).toContain('[ 0, 1735689600000 ] 0');
+  expect(first.lines[0]).toContain('[ 0, 1735689600000, 1735689600000 ] 0');
   expect(second.lines).toEqual(first.lines);
   expect(second.result.outputDigest).toBe(first.result.outputDigest);
   expect((await simulate(['none'])).result.outputDigest).not.toBe(first.result.outputDigest);
