@@ -1,7 +1,7 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import type { SweepHeader } from '../../../framework/definitions/files/sweep-file.ts';
 import { StoredSweep, SweepWriter } from '../../../framework/report/store/node-sweep-file.ts';
@@ -54,6 +54,21 @@ function resultOf(seed: string): RunResult {
 
 const merge = (...parts: StoredSweep[]): ReturnType<typeof mergeSweep> =>
   mergeSweep(partsByScenario(parts)[0]!, path.join(root, 'out'), {});
+
+test('a sweep that has lost its lock continues without saving', () => {
+  vi.useFakeTimers({ toFake: ['Date'] });
+  const warn = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  onTestFinished(() => void (warn.mockRestore(), vi.useRealTimers()));
+  const file = path.join(root, 'a');
+  const writer = SweepWriter.create(file, HEADER);
+  writer.add(resultOf('1'));
+  writeFileSync(`${file}.lock`, '1 another-machine');
+  vi.advanceTimersByTime(60_000);
+  writer.add(resultOf('2'));
+
+  expect(warn.mock.calls.join()).toContain('has lost its lock');
+  expect([...StoredSweep.open(file).results()].map(({ seed }) => seed)).toEqual(['1']);
+});
 
 test('a finding of one shard appears in the merged summary', () => {
   const { path: file, summary } = merge(
