@@ -160,7 +160,8 @@ export function watchLimits(
     askedAtMs = undefined;
     if (heap === undefined || !isWatching) return;
     const takenMb = Math.round((heap.used_heap_size + heap.external_memory) / 2 ** 20);
-    const found = excessAt(takenMb, watchdog.heldMs(ranMs));
+    // The answer may be late. An event that has started since then must not get the earlier time.
+    const found = excessAt(takenMb, watchdog.heldMs(time.look()));
     if (found !== undefined) exceeded(found);
   }
 
