@@ -31,6 +31,9 @@ const scenarioWith = (statement: string): string => `
 const FILES = {
   'wrong.ts': scenarioWith(''),
   'asserts.ts': scenarioWith(`assert.ok(${SECRET} === 0);`),
+  'replies.ts': scenarioWith(
+    `try { assert.ok(${SECRET} === 0); } catch ({ message }) { return { message }; }`,
+  ),
   'waits.ts': scenarioWith(`if (${SECRET} > 0) return env.sleep(1e9 + ${SECRET});`),
   'invariant.ts': `import { raftInvariant } from 'faultlab/raft';
     export const none = raftInvariant('no term', (${SECRET}) => ${SECRET}.node.term === 0);`,
@@ -99,6 +102,12 @@ describe.each([
     expect(pageOf('bare.html').includes(SECRET)).toBe(false);
     expect((await servedPage(bare)).includes(SECRET)).toBe(false);
   });
+});
+
+test('the message of an assertion in a reply loses the code that it quotes', async () => {
+  await faultlab('view replies.ts --no-open --no-source --out reply.html');
+  expect(pageOf('reply.html').includes('evaluated to a falsy value')).toBe(true);
+  expect(pageOf('reply.html').includes(SECRET)).toBe(false);
 });
 
 test('a saved sweep, its failure and its reports have no code', async () => {

@@ -29,20 +29,32 @@ export function showsCode(
   return info.hasReferenceSource === true && (isAsked || (hasFailed && info.bug === undefined));
 }
 
-/** Matches the call that Node.js quotes in the message of a failed `assert.ok`. */
-const QUOTED_CALL = /(?<=The expression evaluated to a falsy value):\s+.*(\n {2}(?! {2}at ).*)*/g;
+/** Matches the call that Node.js quotes in the message of a failed `assert.ok`, also in JSON. */
+const QUOTED_CALL =
+  /(?<=The expression evaluated to a falsy value):(\s|\\n)+.*(\n {2}(?! {2}at ).*)*/g;
 
-/** Removes the recorded code from a run, and the code that its messages quote. */
+/** Removes the recorded code from a run, and the code that its errors quote. */
 export function withoutCode<R extends JobReport>(report: R): R {
-  const unquoted = (text: string): string => text.replaceAll(QUOTED_CALL, '');
-  const inStrings = (_: string, value: unknown): unknown =>
-    typeof value === 'string' ? unquoted(value) : value;
+  const { result, trace, history, picture } = report;
+  // A node may catch an error, and send its message or show it in its state.
+  const [strings, payloads] = [unquoted(trace.strings), unquoted(trace.payloads)];
   return {
     ...report,
-    result: JSON.parse(JSON.stringify(report.result), inStrings) as R['result'],
-    trace: { ...report.trace, strings: report.trace.strings.map(unquoted) },
+    result: unquoted(result),
+    trace: { ...trace, strings, payloads },
+    history: unquoted(history),
+    picture: unquoted(picture),
     recording: undefined,
   };
+}
+
+/** Removes the quoted calls from each string in plain data. */
+function unquoted<T>(value: T): T {
+  if (typeof value === 'string') return value.replaceAll(QUOTED_CALL, '') as T;
+  if (Array.isArray(value)) return value.map(unquoted) as T;
+  if (Object.prototype.toString.call(value) !== '[object Object]') return value;
+  const fields = Object.entries(value as Record<string, unknown>);
+  return Object.fromEntries(fields.map(([name, item]) => [name, unquoted(item)])) as T;
 }
 
 /** The environment variable with which a test's report runs `--explain` without asking for code. */
