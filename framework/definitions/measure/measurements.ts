@@ -1,6 +1,6 @@
 /** Defines every measurement of a service, for the terminal, the JSON and the pages. */
 import { percentile } from '../../common/percentile.ts';
-import { lowerBound } from '../../common/lists.ts';
+import { lowerBound, partitionPoint } from '../../common/lists.ts';
 import { sum } from '../../common/sum.ts';
 import { lengthMs, longestIn, outagesOf, overlaps, waitsOf, type IntervalUs } from './outages.ts';
 import {
@@ -83,9 +83,6 @@ export interface Measurements {
  * operations in flight at its end.
  */
 export const TOLERANCE = 0.05;
-
-/** Two times that are closer than this are the same, in µs. */
-const SAME_US = 0.001;
 
 /** An outage follows the end of a fault if it starts within this time, in µs. */
 const AT_END_US = 1_000_000;
@@ -214,7 +211,7 @@ function recoveriesOf(
     outage.fromUs >= untilUs &&
     outage.fromUs < untilUs + AT_END_US &&
     (starts[lowerBound(starts, untilUs)] ?? Infinity) >= outage.untilUs &&
-    (ends[lowerBound(ends, untilUs + SAME_US)] ?? Infinity) > outage.fromUs;
+    (ends[partitionPoint(ends.length, (i) => ends[i]! <= untilUs)] ?? Infinity) > outage.fromUs;
   const usual = outages.filter((one) =>
     windows.every((window) => !overlaps(one, window) && !follows(one, window)),
   );
