@@ -4,6 +4,7 @@ import { Trace } from '../../sim/index.ts';
 import { upgradedTrace } from '../../framework/explain/trace/stored-trace.ts';
 import { FileError } from '../../framework/common/file-error.ts';
 import type { HistoryLine } from '../../framework/definitions/define/history.ts';
+import { withoutTags } from '../../framework/definitions/define/stored-values.ts';
 import { parseJson } from '../../framework/definitions/files/json-file.ts';
 import { parsePlan } from '../../framework/definitions/files/plan-file.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
@@ -51,6 +52,6 @@ function historyOf(folder: string): HistoryLine[] {
   const file = join(folder, 'history.jsonl');
   const [, ...lines] = readText(file).split('\n');
   return lines.flatMap((line, i) =>
-    line === '' ? [] : [parseJson(line, `${file}: line ${i + 1}`) as HistoryLine],
+    line === '' ? [] : [withoutTags(parseJson(line, `${file}: line ${i + 1}`)) as HistoryLine],
   );
 }

@@ -2,13 +2,15 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { openRecorded } from '../../porcupine-ts/formats/recorded/recorded-file.ts';
-import { checkOperations, models, type AnyModel } from '../../porcupine-ts/index.ts';
+import { checkOperations, models, siftJsonl, type AnyModel } from '../../porcupine-ts/index.ts';
 import type { HistoryLine } from '../definitions/define/history.ts';
 import { checkHistory } from '../definitions/judge/check-history.ts';
 import { readHistoryFile } from '../definitions/judge/read-history-file.ts';
 import { historyJson } from './history-json.ts';
 
-const value = fc.constantFrom<unknown>('a', 'b', 0, 1n, Infinity, null, new Set([1]), new Set([2]));
+const value = fc.constantFrom<unknown>('a', 'b', 0, 1n, Infinity, NaN, null, undefined, [
+  undefined,
+]);
 const text = fc.constantFrom('a', 'b', '');
 const version = fc.constantFrom(0, 1, 2);
 const loose = fc.constantFrom<unknown>(
@@ -32,8 +34,12 @@ const CALLS = {
     call({ op: is('read') }, fc.oneof(value, fc.record({ value }), is({ value: undefined }))),
   ),
   counter: fc.oneof(
-    call({ op: is('add'), delta: is(1) }, is({})),
+    call({ op: is('add'), delta: is(1) }, fc.constantFrom({}, { value: undefined })),
     call({ op: is('read') }, fc.oneof(version, fc.record({ value: fc.option(version) }))),
+  ),
+  set: fc.oneof(
+    call({ op: is('add'), value: text }, is({})),
+    call({ op: is('read') }, fc.record({ values: fc.constantFrom(['a'], [], undefined) })),
   ),
   'versioned-kv': fc.oneof(
     call(
@@ -54,13 +60,16 @@ function linesOf(calls: readonly [object, unknown][]): HistoryLine[] {
   }));
 }
 
-function verdictOfFile(model: AnyModel, lines: readonly HistoryLine[]): string {
+function verdictOfFile(model: AnyModel, lines: readonly string[]): string {
   const header = { format: 1, kind: 'history', scenario: 'own', seed: '1', model: model.name };
-  const file = openRecorded([JSON.stringify(header), ...lines.map(historyJson)].join('\n'));
+  const file = openRecorded([JSON.stringify(header), ...lines].join('\n'));
+  const passes = (key: Parameters<typeof checkOperations>[1]): boolean =>
+    checkOperations(model, key, { closedMaybe: true }).verdict === 'ok';
   const { history, failed = [] } = readHistoryFile(file, {
     format: 'jsonl',
     model,
     isChosen: false,
+    sift: model.name === 'versioned-kv' ? (all) => siftJsonl(all, passes) : undefined,
   });
   return checkHistory({ model, history, failed, algorithm: 'auto', limits: () => ({}) }).result
     .verdict;
@@ -75,10 +84,33 @@ test.each(Object.entries(CALLS))(
       const lines = linesOf(drawn);
       const { verdict } = checkOperations(model, lines, { closedMaybe: true });
       verdicts.add(verdict);
-      expect(verdictOfFile(model, lines)).toBe(verdict);
+      expect(verdictOfFile(model, lines.map(historyJson))).toBe(verdict);
     });
 
     await fc.assert(property, { numRuns: 1000 });
     expect(verdicts).toEqual(new Set(['ok', 'illegal', 'unknown']));
   },
 );
+
+test('an edited history keeps the order of timestamps that a number cannot hold', () => {
+  const lines = linesOf([
+    [{ op: 'write', value: 1 }, {}],
+    [{ op: 'read' }, { value: null }],
+  ]).map((line) =>
+    historyJson({ ...line, client: `c${line.id}` }).replaceAll(
+      /(?<="(invoked|completed)":)/g,
+      '170000000000000000',
+    ),
+  );
+
+  expect(verdictOfFile(models['register']!, lines)).toBe('illegal');
+});
+
+test.each([
+  ['set', { op: 'read' }, { values: 5 }, 'line 2: output.values: expected a list'],
+  ['versioned-kv', null, {}, 'line 2: input: expected an object'],
+])('a line that the model %s cannot read is named', (name, input, output, message) => {
+  const lines = linesOf([[input!, output]]).map(historyJson);
+
+  expect(() => verdictOfFile(models[name]!, lines)).toThrow(message);
+});

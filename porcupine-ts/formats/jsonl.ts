@@ -31,6 +31,7 @@ import {
 import { outcomeOfFailure } from '../reading/outcomes.ts';
 import { builtInOf } from '../model/built-in.ts';
 import { isRecord, type OperationShape, type Shapes } from '../model/shape.ts';
+import { restoreTagged } from './tagged-values.ts';
 import { timeWarnings } from './time-warnings.ts';
 import { WriteOutcomes } from './write-outcomes.ts';
 
@@ -90,7 +91,7 @@ export class LineReader {
   /** True if the header names the model, whose inputs then have their keys in the right field. */
   private isOfRun = false;
   /** True if a run has checked the lines with this built-in model, as they were recorded. */
-  private isAsRecorded = false;
+  isAsRecorded = false;
   /** True if the first operation is a general one, in which case no line has been rewritten. */
   private startsGeneral: boolean | undefined;
   private firstNilLine: number | undefined;
@@ -110,6 +111,7 @@ export class LineReader {
     const line = new JsonLine(numbered);
     const { isFirst } = this;
     this.isFirst = false;
+    if (this.isOfRun && numbered.text.includes('"$js"')) restoreTagged(line);
     if (isFirst && isHeader(line)) {
       checkHeader(line);
       this.isOfRun = line.has('model') || line.has('scenario');
@@ -120,8 +122,9 @@ export class LineReader {
     } else if (this.isAsRecorded && !isFlat(line)) {
       // The checker reads loose results itself, so the file gets the verdict of its run.
       const read = readHistoryLine(line);
-      const problem = timestampProblem(read.operation);
+      const problem = line.exact ? undefined : timestampProblem(read.operation);
       if (problem !== undefined) throw line.error(problem);
+      if (line.exact !== undefined) this.timestamps.ofLine.set(line.number, line.exact);
       return read;
     } else {
       const read = this.adapt?.(line, () => this.parse(line)) ?? this.parse(line);

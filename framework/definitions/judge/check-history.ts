@@ -13,6 +13,7 @@ import {
   describeCall,
   effectOfFailed,
   hasConsistencyLevels,
+  HistoryError,
   type HistoryLineMetadata,
   isPending,
   type LevelLimits,
@@ -106,8 +107,28 @@ export function isTransactional(model: AnyModel): boolean {
   return model === listAppendModel || model === rwRegisterModel;
 }
 
-/** Checks the requested level, and determines the strongest level that holds. */
+/**
+ * Checks the requested level, and determines the strongest level that holds.
+ * @throws HistoryError with the line of an operation whose form has made the check fail
+ */
 export function checkHistory(request: HistoryRequest): HistoryOutcome {
+  try {
+    return outcomeOf(request);
+  } catch (error) {
+    // The lines of a history that a run has saved were not validated when they were read.
+    const { model, history } = request;
+    for (const operation of history) {
+      const problem = model.validate?.(operation.input, operation.output);
+      const isAtFault =
+        error instanceof HistoryError ? history[error.operation ?? -1] === operation : true;
+      if (problem !== undefined && isAtFault)
+        throw new HistoryError(problem, { line: lineOf(operation) });
+    }
+    throw error;
+  }
+}
+
+function outcomeOf(request: HistoryRequest): HistoryOutcome {
   const { model, history, whole, level: requested = levelsOf(model)[0]! } = request;
   const checked = isTransactional(model)
     ? checkIsolation(request, requested as AnyIsolationLevel)
