@@ -120,7 +120,7 @@ void run({
   },
   'a feature can be tested without using it'(log) {
     log(typeof WebSocket, WebSocket.OPEN, typeof navigator.locks.request, typeof process.send);
-    log(fs.F_OK, crypto.fips, require('node:worker_threads').workerData);
+    log(fs.F_OK, Reflect.get(crypto, 'fips'), require('node:worker_threads').workerData);
     log(!require('node:v8').startupSnapshot.isBuildingSnapshot());
     const bytes = Buffer.from('ab');
     require('node:http').websocketUnmask(bytes, Buffer.from([1, 2, 3, 4]));
