@@ -17,10 +17,12 @@ const model = storeModel(versionedKvModel, {
   remove: declare((store, key) => store.delete(key)),
   mutate: declare((store, key) => Object.assign(store.get(key)!, { version: 7 })),
   damage: declare((store, key) => void store.set(key, 'text' as never)),
+  entries: declare((store) => store.entries()),
+  sorted: declare((_store, keys) => (keys as unknown as string[]).splice(0).toSorted()),
 });
 
 /** An operation, with its result unless it is pending. */
-type Step = readonly [op: string, args: readonly string[], output?: unknown];
+type Step = readonly [op: string, args: readonly unknown[], output?: unknown];
 
 /** Checks a put of the key `b`, followed by operations that do not overlap. */
 function verdictOf(...steps: readonly Step[]): string {
@@ -48,9 +50,35 @@ test('thirty pending writes are decided if the results show which have taken eff
   expect(verdictOf(...pending, ['keys', [], ['b', 'lost 7.']])).toBe('ok');
 });
 
+test('apply may consume its arguments', () => {
+  expect(verdictOf(['sorted', [['b', 'a']], ['a', 'b']])).toBe('ok');
+});
+
+test.each([
+  ['scans', { op: 'sorted', args: [[]] }],
+  ['lost puts', undefined],
+])('thirty concurrent %s do not hide the order of two puts', (_name, scan) => {
+  const put = (key: string): object => ({ op: 'put', key, value: `value ${key}.`, version: 0 });
+  const concurrent = Array.from({ length: 30 }, (_, i) =>
+    scan === undefined
+      ? { input: put(`lost ${i}`) }
+      : { input: { ...scan, args: [[`${i}`]] }, output: [`${i}`], return: 9 },
+  );
+  // The put that returns last must take effect first.
+  const history = [
+    { input: put('a'), output: { err: 'OK' }, return: 8 },
+    ...concurrent,
+    { input: put('b'), output: { err: 'OK' }, return: 9 },
+    { input: { op: 'keys', args: [] }, output: ['b'], return: 9 },
+  ].map((one, clientId) => ({ ...one, clientId, call: 0 }));
+
+  expect(checkOperations(model, history as never, { maxSteps: 10_000 }).verdict).toBe('ok');
+});
+
 test.each([
   ['mutate', /mutate: apply threw for mutate\("b"\)/],
   ['damage', /damage: an entry must be \{ value, version \}/],
+  ['entries', /entries: apply must return JSON/],
 ])('the mistake of %s is an error that names the operation', (op, message) => {
   expect(() => verdictOf([op, ['b'], {}])).toThrow(message);
 });

@@ -27,6 +27,7 @@ const shardState = (status: ShardView['status'], num: number, versions: number):
 class GroupsFixture {
   readonly said: string[] = [];
   readonly ownership: Ownership;
+  readonly acknowledged: Acknowledged;
   private readonly machines = new Map<string, StateMachine>();
   private readonly views = new Map<string, GroupView>();
 
@@ -42,7 +43,8 @@ class GroupsFixture {
       world: { events: 0, kernel: { inspect: <T>(work: () => T): T => work() } } as never,
       reveal: (): void => {},
     };
-    this.ownership = new Ownership(t, new Acknowledged(t, 1));
+    this.acknowledged = new Acknowledged(t, 1);
+    this.ownership = new Ownership(t, this.acknowledged);
   }
 
   /**
@@ -152,6 +154,14 @@ describe('acknowledged puts are never lost', () => {
     expect(frozen.restores('g1.s1', 3, shardState('frozen', 2, 0)).said).toEqual([
       expect.stringMatching(/version 2 of key "a".*\(g1\.s1 takes over, and has shard 0 frozen/),
     ]);
+  });
+
+  test('a key may disappear once an added operation has been called', () => {
+    const groups = withAcknowledgedPut();
+    groups.acknowledged.allowDeletions('remove');
+    groups.applies('g1.s0', 2, shardState('frozen', 2, 0)).ownership.acknowledge('a', 3);
+
+    expect(groups.said).toEqual(['remove might delete keys']);
   });
 
   test('a view that lacks a put when it is acknowledged turns the checks off', () => {

@@ -98,6 +98,7 @@ export class Ownership {
    * are turned off. The history still shows whether the put was lost.
    */
   acknowledge(key: string, version: Version): void {
+    if (this.acknowledged.mayDelete) return;
     const shard = this.acknowledged.add(key, version);
     if (this.isBlind || isStored(key, version, this.holders(shard))) return;
     this.turnOff('the view did not show a put that had been acknowledged');
