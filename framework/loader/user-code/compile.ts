@@ -29,6 +29,8 @@ export interface CompiledCode {
   readonly faultlabImports: readonly string[];
   /** Describes each input that was not taken literally, such as a file in a legacy encoding. */
   readonly notes: readonly string[];
+  /** True if the code runs on simulated Node.js. */
+  readonly usesNode?: boolean;
   /** The bundle's name in stack traces. */
   readonly filename: string;
   /** Evaluates the code for the running node, and returns its exports. */

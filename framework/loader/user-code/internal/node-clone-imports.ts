@@ -89,8 +89,10 @@ export function rejectSecondSimulator(name: string, files: readonly string[]): v
     (one) => own.includes(`${one}/index.ts`) || own.includes(`${one}/public.ts`),
   );
   if (lab === undefined || !own.includes('sim/index.ts')) return;
+  const hasHelper = own.some((file) => file.startsWith('scenarios/') && isHelper(file));
+  const imported = hasHelper ? 'the helpers in scenarios/' : 'a lab by its path';
   throw new UserCodeError(
-    `cannot load ${name}: code that uses a module or a global of Node.js cannot import a lab by ` +
-      `its path. Remove that use, or import from 'faultlab/${lab}'`,
+    `cannot load ${name}: code that uses a module or a global of Node.js cannot import ` +
+      `${imported}. Remove that use, or import only from 'faultlab/${lab}'`,
   );
 }

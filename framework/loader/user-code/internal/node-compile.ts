@@ -128,6 +128,7 @@ async function compileForNode(
     notes,
     hash: compiled.hash,
     faultlabImports: faultlabImportsIn(code, provided, ownFileTest(file)),
+    usesNode: true,
     filename: compiled.filename,
     evaluate: () => compiled.exportsForNode(provided),
     evaluateShared: () => compiled.sharedExports(provided),

@@ -23,8 +23,8 @@ export async function labSourceLoader(
   scenarioIn: (code: UserCode) => Scenario,
   implementation: Implementation,
 ): Promise<LoadedFixture['loadReferenceSource']> {
-  if (file === undefined || commandSources() === undefined) return undefined;
-  if (!(await runsLab(file, modules))) return undefined;
+  if (file === undefined || file.usesNode === true || !(await runsLab(file, modules)))
+    return undefined;
   return async () => {
     const entry = { file: userFile(file.name) };
     const options = { edit: undefined, isStrict, includesLabs: true };
@@ -42,8 +42,21 @@ export async function labSourceLoader(
   };
 }
 
-/** Returns true if a file uses a function of a lab, other than one that defines an invariant. */
+/** Returns a note if a scenario file runs a lab of the clone that a replay cannot record. */
+export async function unrecordedLabNote(
+  file: UserCode | undefined,
+  modules: UserModules,
+): Promise<string | undefined> {
+  if (file?.usesNode !== true || !(await runsLab(file, modules))) return undefined;
+  return (
+    `the code and the fields of the labs are left out, because ${file.name} uses a module or a ` +
+    'global of Node.js'
+  );
+}
+
+/** Returns true if a file uses a function of a clone's lab, other than to define an invariant. */
 async function runsLab({ faultlabImports = [] }: UserCode, modules: UserModules): Promise<boolean> {
+  if (commandSources() === undefined) return false;
   const used = faultlabImports.filter((name) => !name.endsWith('Invariant'));
   for (const lab of LABS) {
     const exported = await modules[`faultlab/${lab}`]!({ code: '', folder: '' });
