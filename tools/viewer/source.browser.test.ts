@@ -64,7 +64,7 @@ describePages('the source pane', (pages) => {
     await text('.changes').toMatch(/this\.count\s+1 -> <img src=x>/);
     await text('.source').toContain(`// ${MARKUP}`);
     await text('.why').toContain('Click an underlined value');
-    expect(await page.getByRole('tab').count()).toBe(0);
+    expect(await page.getByRole('tab').allInnerTexts()).toContain('State');
     expect(await page.locator('img').count()).toBe(0);
     expect(await problemsIn(page, { rules: RULES.light })).toEqual([]);
 
