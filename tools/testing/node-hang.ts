@@ -1,6 +1,7 @@
 /** Ends code in the test's own thread if it loops forever, exhausts memory or outlives its test. */
 import { createRequire } from 'node:module';
 import { extname } from 'node:path';
+import { nextTick } from 'node:process';
 import { setImmediate } from 'node:timers';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
@@ -45,11 +46,9 @@ const shared = {
   isQueued: sharedInt(),
   isOverflowed: sharedInt(),
 };
-// Bound now, in case user code replaces Promise.prototype.then.
-const settled = Promise.resolve();
-const inMicrotask = settled.then.bind(settled);
-// During a run, `Atomics.wait` is simulated.
+// During a run, `Atomics.wait` and `nextTick` are simulated.
 const { wait } = Atomics;
+const tick = nextTick;
 let watcher: Promise<Worker> | undefined;
 let supervised: Supervised | undefined;
 /** The tail of the queue of work. The watcher follows one run at a time. */
@@ -108,14 +107,11 @@ function supervise<T>(
         setImmediate(() => resolve({ excess }));
       },
     };
-    // Code with a full stack is terminated without `forgetAsyncScopes`. Node survives that only in
-    // a microtask, which has no async scope.
-    const resume = (next: () => void): void =>
-      void inMicrotask(() => {
-        abandonIfOverflowed();
-        // The step loop may have queued its next turn before the work was abandoned.
-        if (supervised === own) next();
-      });
+    const resume = (next: () => void): void => {
+      abandonIfOverflowed();
+      // The step loop may have queued its next turn before the work was abandoned.
+      if (supervised === own) next();
+    };
     const host: Host = {
       ...real,
       drain: (next) => real.drain(() => resume(next)),
@@ -127,7 +123,9 @@ function supervise<T>(
           own.isRunning = true;
           if (call !== undefined) call.waitedMs += realTimeMs() - yieldedAtMs;
           if (call?.isStopped === true) world?.kernel.fail('crash', 'stopped', call.stopReason);
-          resume(next);
+          // Code with a full stack is terminated before `forgetAsyncScopes`. Node survives that in
+          // a tick, but not in the callback of `setImmediate`.
+          tick(resume, next);
         });
       },
       runStarts: (listener) => real.runStarts(listener).then(() => void (hasStarted = true)),
@@ -220,6 +218,7 @@ function abandonIfOverflowed(): void {
   const advice = 'Its stack was full, so look for a recursion that catches its own overflow';
   const what = `${excess.what}. ${advice}`;
   supervised?.abandon(killedFinding(reader.lastSeen(), { ...excess, what }, ''));
+  forgetAsyncScopes();
 }
 
 /**
