@@ -307,7 +307,9 @@ test("a cluster's unknown method lists the valid ones, and is undefined", async 
     expect(typeof cluster.getState).toBe('undefined');
     cluster.getState!();
   });
-  await expect(run).rejects.toThrow(/no method "getState"; use one of: applied, crash.* inspect/);
+  await expect(run).rejects.toThrow(
+    /no method "getState"; use one of: applied, call, crash.* inspect/,
+  );
 });
 
 test('a violation is about the changed fields that its invariant reads', async () => {

@@ -67,9 +67,8 @@ export function open(
   impl: string,
   scenario: string,
   overrides: CommandOverrides = {},
-  hasAutoFaults: boolean = false,
 ): Promise<Fixture> {
-  const spec = { scenario, impl, overrides, hasAutoFaults };
+  const spec = { scenario, impl, overrides };
   return Fixture.open(new Registry(packs), spec, userModules, loaders);
 }
 

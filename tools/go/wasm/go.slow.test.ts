@@ -160,18 +160,6 @@ describe.skipIf(!hasGo)(
       });
     });
 
-    test('is searched for faults, with a plan that repeats the failure', async () => {
-      const params = { clients: 2, forMs: 20 };
-      const target = await open(unlockedServer, 'kv/put-concurrent-reliable', { params }, true);
-      const found = await target.run({ from: { seed: '1' }, isTraced: false });
-      const replay = async (plan: typeof found.plan) =>
-        (await target.run({ from: { plan }, isTraced: false })).result;
-
-      expect(found.result.verdict).toBe('violation');
-      expect((await replay(found.plan)).digest).toBe(found.result.digest);
-      expect((await replay({ ...found.plan, faults: [], overrides: [] })).verdict).toBe('pass');
-    });
-
     test.each([
       'sleeps in Make',
       'keeps a log',
