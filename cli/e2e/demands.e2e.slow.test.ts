@@ -4,7 +4,7 @@
  */
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { TOPICS, type Topic } from '../../framework/definitions/judge/demands.ts';
-import { ThreadTime } from '../../framework/loader/workers/node-thread-time.ts';
+import { SearchBudget } from '../../tools/testing/node-search-budget.ts';
 import { registerModel } from '../../porcupine-ts/index.ts';
 import { faultlabMatchers, testProperty } from '../../tools/testing/index.ts';
 import { withCluster, type ClusterOptions, type KvService } from '../../tools/testing/labs.ts';
@@ -366,7 +366,7 @@ const withoutTime =
   (options: object): Call =>
   async () => {
     const { scenario } = await openProject(root, edited([/world: .*/, '']));
-    const clock = vi.spyOn(ThreadTime.prototype, 'look').mockReturnValue(Infinity);
+    const clock = vi.spyOn(SearchBudget.prototype, 'cpuMs').mockReturnValue(Infinity);
     onTestFinished(() => clock.mockRestore());
     await testProperty(scenario, { quiet: true, regressions: false, ...options });
   };
