@@ -100,7 +100,7 @@ export class PromiseGraph {
     const isOfHost = parent !== undefined && input === undefined && this.running.length === 0;
     if (owner === undefined || isOfHost) return;
     // If there are several hooks, Node.js calls them from a function of its own.
-    const [top, next] = callSites(this.init, 3).filter((one) => !isOfHooks(one));
+    const [top, next] = callSites(this.init, 3).filter((one) => !isOfRuntime(one));
     const builtin = builtinName(top);
     const site = this.siteOf(builtin === undefined ? top : next);
     const node: PromiseNode = { owner, site, builtin, sinceUs: now, inputs: input ? [input] : [] };
@@ -175,6 +175,10 @@ function builtinName(site: NodeJS.CallSite | undefined): string | undefined {
   return site?.getLineNumber() === null ? (site.getFunctionName() ?? '') : undefined;
 }
 
-function isOfHooks(site: NodeJS.CallSite): boolean {
-  return site.isAsync() || site.getFileName()?.startsWith('node:internal/promise_hooks') === true;
+/** Returns true for a frame of Node's hooks, or of its loop that runs microtasks after a tick. */
+function isOfRuntime(site: NodeJS.CallSite): boolean {
+  const isOfNode = /^node:internal\/(promise_hooks|process\/task_queues)/.test(
+    site.getFileName() ?? '',
+  );
+  return site.isAsync() || isOfNode || builtinName(site) === 'runMicrotasks';
 }
