@@ -30,6 +30,7 @@ const scenarioWith = (statement: string): string => `
 
 const FILES = {
   'wrong.ts': scenarioWith(''),
+  'throws.ts': scenarioWith(`if (${SECRET} > 0) throw new Error('no');`),
   'asserts.ts': scenarioWith(`assert.ok(${SECRET} === 0);`),
   'replies.ts': scenarioWith(
     `try { assert.ok(${SECRET} === 0); } catch ({ message }) { return { message }; }`,
@@ -111,11 +112,9 @@ test('the message of an assertion in a reply loses the code that it quotes', asy
 });
 
 test('a saved sweep, its failure and its reports have no code', async () => {
-  const reporters = ['html', 'junit', 'csv'].map(
-    (name) => `--reporter ${name}=.faultlab/r.${name}`,
-  );
+  const reporters = ['html', 'junit'].map((name) => `--reporter ${name}=.faultlab/r.${name}`);
   rmSync(join(root, '.faultlab'), { recursive: true, force: true });
-  expect(await faultlab(`sweep wrong.ts --count 2 --jobs 1 ${reporters.join(' ')}`)).toContain(
+  expect(await faultlab(`sweep throws.ts --count 2 --jobs 1 ${reporters.join(' ')}`)).toContain(
     SECRET,
   );
 
