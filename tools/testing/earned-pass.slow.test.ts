@@ -121,6 +121,37 @@ describe('state from an earlier run', () => {
     expect(summary.seeds).toBe(3);
   });
 
+  test.each([
+    ['in a run', '', "import('./squares.mjs')"],
+    ['at the top level', "const loading = import('./squares.mjs');", 'loading'],
+  ])('leaves a file that is imported %s as it was loaded', async (_, top, loading) => {
+    const file = writeSources({
+      'registry.mjs': 'export const plugins = [];',
+      'squares.mjs': `
+        import { plugins } from './registry.mjs';
+        const squares = [0, 1];
+        plugins.push('squares');
+        export const next = () => squares.push(squares.length ** 2);`,
+      'late.mjs': `
+        import { defineScenario } from 'faultlab';
+        import { plugins } from './registry.mjs';
+        let runs = 0;
+        ${top}
+        export default defineScenario({
+          name: 'late',
+          description: 'imports a file with import()',
+          setup: () => void runs++,
+          async run(t) {
+            const { next } = await ${loading};
+            t.expect('is fresh', [runs, next(), plugins].join() === '1,3,squares');
+          },
+        });`,
+    });
+    const summary = await overSeeds(await loadScenario(file('late.mjs')), { seeds: 3, faults: [] });
+
+    expect(summary.seeds).toBe(3);
+  });
+
   test('is not reset during a run by a concurrent test that draws a plan', async () => {
     const file = writeSources({
       'steps.mjs': `
