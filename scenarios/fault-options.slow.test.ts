@@ -179,6 +179,14 @@ test.each([
   expect(passText(run, 200)).toMatch(new RegExp(`outage +${label}: no answer .* from 2[\\d.]* s`));
 });
 
+test('a pass lists only the longest of many outages', async () => {
+  const latency = Array.from({ length: 14 }, (_, i) => `1ms@${i + 1}s..${i + 1}.5s`);
+  const run = await runExperiment('raft', { ...SMALL, latency, crash: 'leader@16s', time: '18s' });
+
+  expect(passText(run, 200).match(/no answer for/g)).toHaveLength(10);
+  expect(passText(run, 200)).toMatch(/crash leader@16s: no answer for [^;]*;\s+and \d+ more/);
+});
+
 test.each([{ cut: 'leader:all@1s..3s' }, { loss: '100%@1s..1.6s' }])(
   'a pass gives the outage of %o, however short it is',
   async (fault) => {
