@@ -37,8 +37,6 @@ export interface DescribedFault {
   readonly fromUs: number;
   /** Undefined if the fault has not ended. */
   readonly untilUs: number | undefined;
-  /** True if the fault has changed nothing so far, like a loss that has let every message pass. */
-  readonly isIneffective?: true | undefined;
 }
 
 /** A fault in force, with its targets resolved to node names. */
@@ -156,7 +154,7 @@ export class Faults {
 
   /** The faults that are currently active, with their targets resolved to node names. */
   get activeActions(): FaultAction[] {
-    return Array.from(this.active.values(), ({ action }) => action);
+    return [...this.active.values()].map(({ action }) => action);
   }
 
   get inForce(): number {
@@ -192,8 +190,12 @@ export class Faults {
       text: this.texts.get(id)!,
       fromUs: this.crashesUs.get(id) ?? fromUs,
       untilUs: endUs > this.kernel.now ? undefined : endUs,
-      ...((this.idle.has(id) || !this.hasChanged(id)) && { isIneffective: true }),
     };
+  }
+
+  /** Returns true if an action that has started has changed something. */
+  hasEffect(id: string): boolean {
+    return !this.idle.has(id) && this.hasChanged(id);
   }
 
   /** Ids of the actions that have not started or have not affected anything. */

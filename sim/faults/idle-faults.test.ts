@@ -94,10 +94,9 @@ test.for<[object, object]>([
     { atMs: 150, untilMs: 160 },
   ],
 ])('%j has an effect, but none with %j', async ([fault, change]) => {
-  const isIneffective = async (fields: object): Promise<true | undefined> =>
-    (await run([{ id: 'f', ...during, ...fields } as FaultAction])).describedFault('f')
-      .isIneffective;
+  const hasEffect = async (fields: object): Promise<boolean> =>
+    (await run([{ id: 'f', ...during, ...fields } as FaultAction])).hasFaultHadEffect('f');
 
-  expect(await isIneffective(fault)).toBeUndefined();
-  expect(await isIneffective({ ...fault, ...change })).toBe(true);
+  expect(await hasEffect(fault)).toBe(true);
+  expect(await hasEffect({ ...fault, ...change })).toBe(false);
 });

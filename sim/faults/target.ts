@@ -80,15 +80,14 @@ export function targetsOf(
   action: object,
 ): { readonly field: string; readonly target: NodeTarget }[] {
   const fields = action as Targeted;
-  const single = SINGLE.flatMap((field) => {
-    const target = fields[field];
-    return target === undefined ? [] : [{ field, target }];
-  });
-  const between = [...(fields.between ?? [])].flatMap((target, i) =>
-    target === undefined ? [] : [{ field: `between[${i}]`, target }],
-  );
-  const groups = (fields.groups ?? []).map((target, i) => ({ field: `groups[${i}]`, target }));
-  return [...single, ...between, ...groups];
+  const targets: { field: string; target: NodeTarget }[] = [];
+  const add = (field: string, target: NodeTarget | undefined): void => {
+    if (target !== undefined) targets.push({ field, target });
+  };
+  for (const field of SINGLE) add(field, fields[field]);
+  fields.between?.forEach((target, i) => add(`between[${i}]`, target));
+  fields.groups?.forEach((target, i) => add(`groups[${i}]`, target));
+  return targets;
 }
 
 /** Returns a copy of the action with labels and selectors resolved to node names. */

@@ -5,7 +5,7 @@ import type { ClusterRun } from '../topology.ts';
 
 /** Returns the IDs of the faults that have not started, or have changed nothing so far. */
 export function ineffectiveFaults(world: World): Set<string> {
-  const started = world.faultsStarted.filter(({ id }) => world.describedFault(id).isIneffective);
+  const started = world.faultsStarted.filter(({ id }) => !world.hasFaultHadEffect(id));
   return new Set([...world.idleFaults, ...started.map(({ id }) => id)]);
 }
 
