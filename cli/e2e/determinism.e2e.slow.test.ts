@@ -132,7 +132,9 @@ const LEAKS: readonly (readonly [command: string, source: string, said: string])
       `setup: (t) => void t.addNode('server', (env) => env.serve({ next: () => counter.next() })),
       run: async (t) => void (await t.call('server', 'next', {})),`,
     ),
-    /^\$ faultlab verify .*\n([^]*?)^```/m.exec(page)?.[1] ?? '-',
+    `NONDETERMINISTIC  counter  seed 1 ... pass  again   <- differs ...
+     the first event that differs between the runs "in a fresh worker" and "again": ...
+     server next.reply #0 1 ... server next.reply #0 2`,
   ],
 ];
 
