@@ -103,18 +103,12 @@ describe('an option changes only what it names', () => {
 describe('a scenario whose script', () => {
   const script = (body: string): string => `async run(t) { await t.sleep(500); ${body} },`;
   const afterClients = (body: string): string => script(`await t.clientsDone(); ${body}`);
-  const LATER_CLIENT = "t.addClient('d', () => {});";
 
   test.each([
     ['calls after a fault is not searched', script(`t.restart('s'); ${CALL}`), true],
     ['asserts after it is not searched', script("t.restart('s'); t.expect('up', true);"), true],
     ['calls around it is not searched', script(`${CALL} t.restart('s'); t.heal(); ${CALL}`), true],
-    ['restarts after its clients is searched', afterClients(`t.restart('s'); ${CALL}`), false],
-    [
-      'adds a client then is not searched',
-      afterClients(`t.restart('s'); ${LATER_CLIENT} ${CALL}`),
-      true,
-    ],
+    ['restarts after its clients is not searched', afterClients(`t.restart('s'); ${CALL}`), true],
     ['sets autoFaults is searched', `autoFaults: {}, ${script(`t.restart('s'); ${CALL}`)}`, false],
     ['ends with a fault is searched', script(`${CALL} t.restart('s');`), false],
     ['calls only after heal is searched', script(`t.restart('s'); t.heal(); ${CALL}`), false],
@@ -136,25 +130,6 @@ describe('a scenario whose script', () => {
   });
 });
 
-test("the search's faults end with the clients, and the scenario's own continue", async () => {
-  const file = scenario(
-    `world: { faults: [{ kind: 'cut', atMs: 0, from: 'watcher', to: 's', allowsLateNodes: true }] },
-    async run(t) {
-      t.addNode('watcher', (env) => env.serve({ probe: () => env.call('s', 'add', null) }));
-      await t.clientsDone();
-      t.expect('is up', (await t.call('s', 'add', null)) !== undefined);
-      t.restart('s');
-      t.expect('is reset', (await t.call('s', 'add', null)) === 1);
-      t.expect('is cut off', (await t.call('watcher', 'probe', null)) === undefined);
-    },`,
-    'while ((await add()) === undefined) await env.sleep(5);',
-  );
-  const { code, out } = await sweep(`${file} --faults auto`);
-
-  expect([code, out]).toEqual([0, expect.stringMatching(/runs tried .* single faults/)]);
-  expect(out.replaceAll(/\s+/g, ' ')).toContain('any after the clients are done');
-});
-
 describe("the search's faults continue during a final restart", () => {
   const autoFaults = { all: false, crash: ['s'] };
   // Only a second crash, after the script's own, makes the server forget a request.
@@ -173,12 +148,16 @@ describe("the search's faults continue during a final restart", () => {
     expect((await sweep(file)).code).toBe(1);
   });
 
+  test('if the command asks for a search', async () => {
+    expect((await sweep(`${scenario(script, 'await add();')} --faults auto`)).code).toBe(1);
+  });
+
   test('if a test sets autoFaults, and not otherwise', async () => {
     const loaded = await loadScenario(join(cwd, scenario(script, 'await add();')));
     const options = { seed: 1, runs: 60, regressions: false, quiet: true } as const;
 
     await expect(testProperty(loaded, { ...options, autoFaults })).rejects.toThrow('remembers');
-    expect((await testProperty(loaded, options)).search?.runs).toBe(60);
+    expect((await testProperty(loaded, options)).search).toBeUndefined();
   });
 });
 

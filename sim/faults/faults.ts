@@ -81,8 +81,6 @@ export class Faults {
    * that the fault is due to start.
    */
   private healCount = 0;
-  /** Ids of the actions that {@link cancel} keeps from starting. */
-  private readonly cancelled = new Set<string>();
 
   constructor(kernel: Kernel, world: FaultWorld) {
     this.kernel = kernel;
@@ -127,7 +125,7 @@ export class Faults {
       this.idle.add(action.id);
       const label = eventLabel(action.id);
       const start = (): void => {
-        if (healCount === this.healCount && !this.cancelled.has(action.id)) this.start(action);
+        if (healCount === this.healCount) this.start(action);
       };
       // Faults with start time 0 must be active before any node starts.
       if (at === 0 && kernel.event === 0) atOnce.push(start);
@@ -207,14 +205,6 @@ export class Faults {
   heal(): void {
     this.healCount++;
     for (const id of [...this.active.keys()]) this.lift(id);
-  }
-
-  /** Like {@link heal}, for some of the faults. */
-  cancel(isChosen: (id: string) => boolean): void {
-    for (const id of [...this.ids].filter(isChosen)) {
-      this.cancelled.add(id);
-      this.lift(id);
-    }
   }
 
   /**

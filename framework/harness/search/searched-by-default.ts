@@ -7,8 +7,7 @@ const SEEDS = Array.from({ length: 10 }, (_, i) => String(i + 1));
 /**
  * Returns true if `testProperty` and `sweep` search for faults without being asked to. They do not
  * if the scenario has its own faults, because its checks may assume that there are no others. The
- * caller must also make a first run, whose `untried.isScripted` reveals a script that injects
- * faults before its clients are done, or that has no clients.
+ * caller must also make a first run, whose `untried.isScripted` reveals the faults of a script.
  * @param draw draws a plan without the faults that options add to the scenario's own
  */
 export function isSearchedByDefault(

@@ -80,9 +80,7 @@ export function untriedText(
     ...off.map((kind) => (kind in MEANINGS ? `${kind} (${MEANINGS[kind]})` : kind)),
     untried.isDiskPerfect && 'the loss of unsynced writes (the disk profile is set to perfect)',
     immunePeers.length > 0 && `any in the messages of ${someOf(immunePeers)}`,
-    untried.endsWithClients === true
-      ? 'any after the clients are done'
-      : untried.hasMessagesAfterHeal === true && 'any in the messages after healing',
+    untried.hasMessagesAfterHeal === true && 'any in the messages after healing',
     unreached.length > 0 && `kinds that are on but were in no run (${unreached.join(', ')})`,
   ].filter((name) => name !== false);
   const settings = [
