@@ -46,7 +46,7 @@ interface ProgramRow extends Row<Program> {
 }
 
 const ALL = Object.keys(ENTRANCES) as EntranceName[];
-/** A lab cannot be searched. */
+/** The entrances that add no faults. */
 const UNSEARCHED = ALL.filter((name) => !name.includes('searched'));
 const SWEEPS = ['sweep', 'a stored sweep', 'a shard', 'merged shards'] as const;
 const OF_SEEDS = ['run', 'replay', 'view', ...SWEEPS] as const;

@@ -161,10 +161,18 @@ describe("the search's faults continue during a final restart", () => {
   });
 });
 
-test('a lab is not searched, because its checks hold only under its own faults', async () => {
-  const { code, err } = await sweep('kv/chaos --faults auto');
+describe('the search of a lab', () => {
+  test('is refused if the checks hold only under the faults of the scenario', async () => {
+    const { code, err } = await sweep('kv/put-concurrent-reliable --faults auto');
 
-  expect([code, err]).toEqual([64, expect.stringContaining('kv/chaos cannot be searched')]);
+    expect([code, err]).toEqual([64, expect.stringContaining('cannot be searched')]);
+  });
+
+  test("duplicates none of a clerk's puts in a chaos scenario", async () => {
+    const { code, out } = await sweep('kv/chaos --faults auto --set operations=5');
+
+    expect([code, out]).toEqual([0, expect.stringMatching(/faults not tried:[^;]*duplicate/)]);
+  });
 });
 
 test('a random fault that injects nothing has met no target', async () => {

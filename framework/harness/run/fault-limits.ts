@@ -49,7 +49,7 @@ export function faultLimitsOf(
   const undone = [...undoneFaults].filter((id) => isPremise(id, premises()));
   if (hasOutrunNetwork) undone.push('minimum latency');
   return {
-    autoFaults: { ...scenario.autoFaults, ...options.autoFaults },
+    autoFaults: { ...labLimits(scenario), ...scenario.autoFaults, ...options.autoFaults },
     nodes: [...tester.plannedNodes, ...lateNodesOf(scenario, tester)],
     budget: scenario.budget?.(params),
     crashes: scenario.crashLimits?.(params),
@@ -59,6 +59,14 @@ export function faultLimitsOf(
       return premises();
     },
   };
+}
+
+/**
+ * Returns the faults that a lab's handout excludes. If the network duplicated a put in lab 2, 4 or
+ * 5, its clerk could get ErrVersion for a put that was applied.
+ */
+function labLimits({ lab }: Scenario): AutoFaults {
+  return lab === 2 || lab === 4 || lab === 5 ? { duplicate: false } : {};
 }
 
 /** Returns the nodes that a user's scenario has added after `setup`. */
