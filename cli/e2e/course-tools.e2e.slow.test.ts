@@ -35,9 +35,10 @@ describe.skipIf(!hasDetector)('--race', () => {
 });
 
 describe.skipIf(!hasGo)('the watchdog', () => {
-  test('names a server that loops without blocking', async () => {
+  // A loop in the solution lets other goroutines run, and one in a library keeps the turn.
+  test.each(['TestLoop', 'TestLibrary'])('names the server that loops in %s', async (name) => {
     const env = { FAULTLAB_HANG_MS: '500' };
-    const { code, out } = await run(['test', processTests, '--run', 'TestLoop'], { cwd, env });
+    const { code, out } = await run(['test', processTests, '--run', name], { cwd, env });
     expect(out).toMatch(/endless loop on s1: .* 1 s .*\n +at raft1\/raft\.go:\d+ \(Raft\.Ask\)/);
     expect(code).toBe(1);
   });

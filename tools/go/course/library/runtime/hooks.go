@@ -98,8 +98,23 @@ func FaultlabCount() {
 	const iterationsPerPause, pauseNs = 1 << 20, 1_000_000
 	state := &getg().faultlab
 	if state.counts++; state.counts%iterationsPerPause == 0 {
-		faultlabPause(pauseNs)
+		faultlabPauseLongLoop(state, pauseNs)
 	}
+}
+
+// faultlabPauseLongLoop pauses a counting loop, unless its goroutine has used up the CPU time of a
+// turn since it last blocked by itself. The watchdog cannot see that, because each pause is a switch.
+func faultlabPauseLongLoop(state *faultlabGoroutine, ns int64) {
+	var usedMs int64
+	if state.isInLongLoop {
+		usedMs = faultlabCPU.ownMs - state.loopStartMs
+	}
+	if faultlabMaxTurnCPUMs > 0 && usedMs >= faultlabMaxTurnCPUMs {
+		faultlabHasEndlessLoop = true
+		return
+	}
+	faultlabPause(ns)
+	state.isInLongLoop, state.loopStartMs = true, faultlabCPU.ownMs-usedMs
 }
 
 // FaultlabYield is called before runtime.Gosched, and passes the turn. Gosched itself cannot do

@@ -40,8 +40,12 @@ type faultlabGoroutine struct {
 	// See FaultlabSpin. Only reports and the tracer read these two.
 	wasBusy, isPausedInBusyLoop bool
 	// The same count for the iterations of counting loops (calls to FaultlabCount).
-	counts  int64
-	context FaultlabContext
+	counts int64
+	// True if the goroutine last blocked in faultlabPauseLongLoop. Its loop has then used the CPU
+	// time since faultlabCPU.ownMs was loopStartMs, which moves ahead while others run.
+	isInLongLoop bool
+	loopStartMs  int64
+	context      FaultlabContext
 	// The address of the mutex that the goroutine is taking, and whether a statement of the
 	// solution takes it. See locks.go.
 	wantedMutex         uintptr
@@ -199,6 +203,7 @@ func faultlabParking(reason waitReason) {
 	}
 	state.isBlocked = true
 	state.blockedAtNs = faketime
+	state.isInLongLoop = false
 	if !faultlab.isLockWait[reason] {
 		state.spins, state.counts = 0, 0
 	}

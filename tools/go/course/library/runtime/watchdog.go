@@ -18,6 +18,9 @@ const (
 // at all for a while.
 var faultlabMaxTurnCPUMs int64
 
+// faultlabHasEndlessLoop is true once a counting loop has reached that limit across its pauses.
+var faultlabHasEndlessLoop bool
+
 // The limit for the CPU time of each process of a traced run in ms, or 0 in any other run.
 var faultlabMaxCPUMs int64
 
@@ -69,6 +72,8 @@ func faultlabWatch() {
 			faultlabAbort("output")
 		case faultlabMaxCPUMs > 0 && totalCPUMs >= faultlabMaxCPUMs:
 			faultlabAbort("cpu")
+		case faultlabHasEndlessLoop:
+			faultlabAbort("loop")
 		case switches != faultlab.switches || faultlabTurns.isWaiting:
 			switches, turnRealMs, turnCPUMs = faultlab.switches, 0, 0
 		case turnCPUMs >= faultlabMaxTurnCPUMs:

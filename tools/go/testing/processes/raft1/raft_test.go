@@ -51,6 +51,7 @@ func TestExit3B(t *testing.T)    { ask(t, tester.Start("2", "exits"), "the log")
 func TestSilence3B(t *testing.T) { tester.Start("1", "never listens") }
 func TestRace3C(t *testing.T)    { ask(t, tester.Start("1", "races"), "") }
 func TestLoop(t *testing.T)      { ask(t, tester.Start("1", "loops"), "") }
+func TestLibrary(t *testing.T)   { ask(t, tester.Start("1", "loops in a library"), "") }
 func TestFlood(t *testing.T)     { ask(t, tester.Start("2", "floods"), "") }
 
 func TestKeptLock3B(t *testing.T) {
