@@ -30,8 +30,10 @@ test.each<[string, JsonObject, Record<string, number>]>([
   const totals = new Map(activity.map((row) => [row.name, row.total]));
 
   expect(results.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
+  // This test also runs in a user's clone, in which an added operation turns off one check.
+  const warnings = warn.mock.calls.map(([text]) => String(text));
   // A Raft that writes its own files has no persister to check.
-  expect(warn.mock.calls.map(([text]) => text)).toEqual(
+  expect(warnings.filter((text) => !text.includes('is an added operation'))).toEqual(
     params['storage'] === 'disk' ? [expect.stringContaining('use of the persister')] : [],
   );
   for (const [what, count] of Object.entries(least))

@@ -4,6 +4,7 @@ import type { ScenarioTester } from '../../framework/harness/run/scenario-tester
 import { toOperation } from '../../porcupine-ts/history/recorded.ts';
 import { hashString, Streams } from '../../sim/index.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
+import { isKvExtended } from '../lab2-kv/declared-model.ts';
 import { HistoryReader } from './history-reader.ts';
 
 function readerOf(lines: HistoryLine[], counters = { late: 0 }): HistoryReader {
@@ -34,7 +35,8 @@ test('each read equals a read of the whole history', () => {
   }
 });
 
-test('a put with ErrMaybe becomes pending after a late request', () => {
+// In a clone with an added operation, such a put is pending from the start.
+test.skipIf(isKvExtended)('a put with ErrMaybe becomes pending after a late request', () => {
   const counters = { late: 0 };
   const reader = readerOf([complete(put(0), 'ErrMaybe')], counters);
   const [before] = reader.operations();

@@ -161,7 +161,7 @@ describe('acknowledged puts are never lost', () => {
     groups.acknowledged.allowDeletions('remove');
     groups.applies('g1.s0', 2, shardState('frozen', 2, 0)).ownership.acknowledge('a', 3);
 
-    expect(groups.said).toEqual(['remove might delete keys']);
+    expect(groups.said).toEqual(['remove is an added operation, and those may delete keys']);
   });
 
   test('a view that lacks a put when it is acknowledged turns the checks off', () => {
@@ -201,7 +201,7 @@ describe('a group without a view', () => {
   const forgetful = shardGroup(
     {
       ...groupRules,
-      frozen: (_shard, num) => ({ status: 'frozen', num, entries: new Map() }),
+      frozen: (shard, num) => ({ ...groupRules.frozen(shard, num), entries: new Map() }),
     },
     groupPorts,
   );

@@ -48,7 +48,7 @@ export const groupBugs: readonly Bug[] = [
       'The configuration number is the only protection against delayed requests. Without it, ' +
       'an old install restores data that has since been changed elsewhere.',
     scenarios: ['shardkv/join-basic', 'shardkv/chaos-3'],
-    layers: withGroup({ deleted: () => ({ status: 'absent', num: 0, entries: new Map() }) }),
+    layers: withGroup({ deleted: (shard) => groupRules.deleted(shard, 0) }),
   },
   {
     id: 'S7',
@@ -125,6 +125,8 @@ export const groupBugs: readonly Bug[] = [
       'is lost or the controller crashes, a repeated freeze has no data to return. Without ' +
       'those faults, reading the keys back does not reveal the bug.',
     scenarios: ['shardkv/join-basic', 'shardkv/chaos-3'],
-    layers: withGroup({ frozen: (_shard, num) => ({ status: 'frozen', num, entries: new Map() }) }),
+    layers: withGroup({
+      frozen: (shard, num) => ({ ...groupRules.frozen(shard, num), entries: new Map() }),
+    }),
   },
 ];

@@ -239,8 +239,7 @@ const WRONG: readonly BrokenCase<Partial<ShardLayers>>[] = [
     check: 'a group that owns no shards stores no shard data',
     layers: withGroup({
       deleted: (shard, num) => ({
-        status: 'absent',
-        num,
+        ...groupRules.deleted(shard, num),
         entries: new Map([...shard.entries].filter(([key]) => key === 'k7')),
       }),
     }),
