@@ -41,6 +41,17 @@ describe('step', () => {
   });
 
   test.each([
+    [state, 'key "k" has version 1 and the value "a"'],
+    [{ value: '', version: 0 }, 'key "k" does not exist'],
+  ])('explains a wrong result in the state %j', (entry, text) => {
+    const input = { op: 'touch', key: 'k' } as never;
+
+    expect(declaredModel({ touch: onKey }).describeMismatch!(entry, input, undefined)).toBe(
+      `${text}, so the result would be {err:OK}`,
+    );
+  });
+
+  test.each([
     ['no pair', () => state, 'step must return the next state and'],
     ['no code', () => [state, 3], 'step must return the next state and'],
     ['no entry', () => ['a', 'OK'], 'an entry must be { value, version }'],
