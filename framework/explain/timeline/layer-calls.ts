@@ -224,6 +224,7 @@ function factOf(past: Past, step: Step, isCited: boolean, isOnPath: boolean): Fa
       isRedirect(past, end.call.result, end.record.timeUs - start.record.timeUs),
     isOwnCall: call.isRoutine !== true,
     changesSubject: named.some((item) => !isUnchanged(item)),
+    keepsSubject: named.length > 0 && named.every(isUnchanged),
     ...(index === undefined && {
       repeats: { series: `call ${node}`, isRepeatedBy: (next) => isEqual(next.values, values) },
     }),

@@ -39,3 +39,22 @@ test("an operation's requests fill the limit, and polling does not displace its 
   );
   expect(selectRows(facts.slice(0, 30), past, 40).filter(isFact)).toHaveLength(30);
 });
+
+test.each([
+  [{ type: 'call', keepsSubject: true }, 1],
+  [{ type: 'call', keepsSubject: false }, 20],
+  [{ type: 'request', isAboutSubject: false }, 1],
+  [{ type: 'request', isAboutSubject: true }, 20],
+] as const)("of an operation's 20 equal steps with %j, %i are shown", (step, count) => {
+  const facts = Array.from({ length: 100 }, (_, event): Fact => ({
+    ...{ type: 'change', event, timeUs: event, nodes: ['s0'], text: () => '' },
+    ...(event < 20 && { ...step, isAttempt: true, values: ['get', 'k', 'ErrWrongGroup'] }),
+  }));
+  // The last step of each type is always shown.
+  facts.push({ ...facts.at(-1)!, type: step.type, event: 100 });
+  const past = { subject: { nodes: ['s0'] }, overriddenEvents: new Set(), hasStory: true };
+
+  const shown = selectRows(facts, past as unknown as Past, 60).filter(isFact);
+
+  expect(shown.filter(({ isAttempt }) => isAttempt)).toHaveLength(count);
+});
