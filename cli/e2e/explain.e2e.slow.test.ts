@@ -387,6 +387,12 @@ test.each([
     "num: own.status === 'absent' ? 0 : own.num, $&",
     /in snapshot, .*returned the state that was\s+restored/,
   ],
+  [
+    'join-leave-basic',
+    'entries: new Map(own.entries) }));',
+    'entries: new Map() }));',
+    /restore recreates[^]*> +\d+ \| +this\.shards = shards\.map/,
+  ],
 ])('a failure of shardkv/%s shows its statement', async (name, find, replacement, expected) => {
   const out = await reportWith('shardkv-async.ts', `shardkv/${name}`, find, replacement);
 
