@@ -66,3 +66,15 @@ test('a line of a caller has its function, and the values of the call that is sh
   ]);
   expect(excerpt.lines[0]!.values[0]).toMatchObject({ name: 'peer', value: '1' });
 });
+
+test.each([
+  [3, 'f0 f1 f2'],
+  [4, 'f0 f1 f2 f3'],
+  [6, 'f0 f1 f2 ... f5'],
+])('a stack of %i frames ends with the call that its title names', (length, expected) => {
+  const frames = Array.from({ length }, (_, line) => ({ path: 'a.ts', line, within: `f${line}` }));
+  const rest = { findings: [], excerpts: [], trail: [], missing: [], limits: [], trailLimits: [] };
+  const [, ...lines] = explanationLines({ ...rest, stacks: [{ title: 'A call:', frames }] }, 100);
+
+  expect(lines.map((line) => line.split(' ').at(-1)).join(' ')).toBe(expected);
+});
