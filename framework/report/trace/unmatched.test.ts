@@ -42,6 +42,15 @@ test('the warning gives the likely reason: the time or the message type', () => 
   ]);
 });
 
+test('faults with the same reason share it', () => {
+  const faults = ['a', 'b'].map((id) => ({ id, kind: 'loss', atMs: 0, ppm: 1, types: ['Put'] }));
+  const idleFaults = ['a', 'b'];
+  const written = { ...plan, faults } as unknown as Plan;
+  expect(unmatchedTexts({ plan: written, result, unmatchedOverrides: 0, idleFaults })).toEqual([
+    '2 of 2 faults had no effect: a and b (no message had the type Put)',
+  ]);
+});
+
 test("the faults of a script are not counted against the plan's", () => {
   expect(unmatchedTexts({ plan, result, unmatchedOverrides: 0, idleFaults: ['clog #3'] })).toEqual([
     '1 of the faults had no effect: clog #3',

@@ -20,11 +20,13 @@ export function unmatchedTexts({
   const count = idleFaults.length;
   if (count > 0) {
     const faults = plan?.faults ?? [];
-    const named = idleFaults.slice(0, MAX_IDS).map((id) => {
+    const byReason = Map.groupBy(idleFaults.slice(0, MAX_IDS), (id) => {
       const fault = faults.find((action) => action.id === id);
-      const why = result.idleReasons?.[id] ?? (fault && idleReason(fault, result.simMs));
-      return why === undefined ? id : `${id} (${why})`;
+      return result.idleReasons?.[id] ?? (fault && idleReason(fault, result.simMs));
     });
+    const named = [...byReason].map(([why, ids]) =>
+      why === undefined ? ids.join(', ') : `${ids.join(' and ')} (${why})`,
+    );
     const more = count > MAX_IDS ? ` and ${count - MAX_IDS} more` : '';
     const which = `${named.join(', ')}${more}`;
     // The plan does not say how many faults the scenario's script has injected.
