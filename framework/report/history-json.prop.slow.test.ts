@@ -35,11 +35,11 @@ const CALLS = {
   ),
   counter: fc.oneof(
     call({ op: is('add'), delta: is(1) }, fc.constantFrom({}, { value: undefined })),
-    call({ op: is('read') }, fc.oneof(version, fc.record({ value: fc.option(version) }))),
+    call({ op: is('read') }, fc.oneof(version, fc.record({ value: fc.oneof(version, value) }))),
   ),
   set: fc.oneof(
     call({ op: is('add'), value: text }, is({})),
-    call({ op: is('read') }, fc.record({ values: fc.constantFrom(['a'], [], undefined) })),
+    call({ op: is('read') }, fc.record({ values: fc.constantFrom(['a'], [], undefined, null, 5) })),
   ),
   'versioned-kv': fc.oneof(
     call(
@@ -106,11 +106,10 @@ test('an edited history keeps the order of timestamps that a number cannot hold'
   expect(verdictOfFile(models['register']!, lines)).toBe('illegal');
 });
 
-test.each([
-  ['set', { op: 'read' }, { values: 5 }, 'line 2: output.values: expected a list'],
-  ['versioned-kv', null, {}, 'line 2: input: expected an object'],
-])('a line that the model %s cannot read is named', (name, input, output, message) => {
-  const lines = linesOf([[input!, output]]).map(historyJson);
+test('a line whose input the model cannot read is named', () => {
+  const lines = linesOf([[null!, {}]]).map(historyJson);
 
-  expect(() => verdictOfFile(models[name]!, lines)).toThrow(message);
+  expect(() => verdictOfFile(models['versioned-kv']!, lines)).toThrow(
+    'line 2: input: expected an object',
+  );
 });

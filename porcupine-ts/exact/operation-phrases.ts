@@ -1,5 +1,6 @@
 import { describeClient } from '../explain/describe.ts';
 import type { Part } from '../history/partition.ts';
+import { valueJson } from '../model/excerpt.ts';
 import { calledAt, returnedAt } from '../history/format-time.ts';
 
 /** Maximum number of characters, and of list elements, that an explanation shows in full. */
@@ -87,10 +88,7 @@ export function formatValue(value: unknown): string {
   }
   if (Array.isArray(value)) return `[${value.map(formatValue).join(', ')}]`;
   if (typeof value !== 'string' || value.length <= TEXT_SHOWN) {
-    if (typeof value === 'bigint') return `${value}n`;
-    const withBigints = (_: string, item: unknown): unknown =>
-      typeof item === 'bigint' ? `${item}n` : item;
-    return value === undefined ? 'nothing' : JSON.stringify(value, withBigints);
+    return value === undefined ? 'nothing' : valueJson(value);
   }
   const half = TEXT_SHOWN / 2;
   const ends = `${value.slice(0, half)} ... ${value.slice(-half)}`;

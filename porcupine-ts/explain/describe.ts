@@ -1,3 +1,4 @@
+import { valueJson } from '../model/excerpt.ts';
 import type { Model } from '../model/model.ts';
 import type { Operation } from '../history/operation.ts';
 import { calledAt, returnedAt } from '../history/format-time.ts';
@@ -44,5 +45,5 @@ export function describeState<S>(model: { describeState?(state: S): string }, st
 }
 
 function describeJson(value: unknown): string {
-  return value === undefined ? '?' : JSON.stringify(value);
+  return value === undefined ? '?' : valueJson(value);
 }

@@ -101,9 +101,14 @@ export function minimise<S, I, O>(
   violation: Violation<I, O>,
   options: MinimiseOptions = {},
 ): MinimalHistory<I, O> {
-  const history = readHistory(model, recorded).operations;
+  const { operations: history, hasNaN } = readHistory(model, recorded);
   const part = partOf(model, history, violation);
-  const trials = new Trials(withoutStaleShortcuts(model), part, options.maxSteps ?? MAX_STEPS);
+  const usable = withoutStaleShortcuts(model);
+  const trials = new Trials(
+    hasNaN ? withoutDecide(usable) : usable,
+    part,
+    options.maxSteps ?? MAX_STEPS,
+  );
   const kept =
     violation.kind === MALFORMED
       ? [part.indices.indexOf(violation.index)]
@@ -295,4 +300,8 @@ class Trials<I, O> {
     const { callAt } = this.part.timeline;
     return kept.reduce((least, operation) => Math.min(least, callAt[operation]!), Infinity);
   }
+}
+
+function withoutDecide<S, I, O>({ decide: _decide, ...model }: Model<S, I, O>): Model<S, I, O> {
+  return model;
 }

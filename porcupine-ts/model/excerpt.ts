@@ -6,6 +6,15 @@ export function excerpt(text: string): string {
   return text.length <= SHOWN ? text : `${text.slice(0, SHOWN)}...`;
 }
 
+/** Formats a value as JSON, and as JavaScript does if it is a bigint or a number such as NaN. */
+export function valueJson(value: unknown): string {
+  if (typeof value === 'number') return String(value);
+  if (typeof value === 'bigint') return `${value}n`;
+  return JSON.stringify(value, (_, item: unknown) =>
+    typeof item === 'bigint' ? `${item}n` : item,
+  );
+}
+
 /** Formats a value as truncated JSON for an error message, however large or deep it is. */
 export function shown(value: unknown): string {
   if (value === undefined) return 'nothing';

@@ -18,9 +18,9 @@ export function objectKey(value: unknown): string | undefined {
   }
 }
 
-/** Compares two values as the built-in models do: objects by content, and others with `===`. */
+/** Compares two values as the built-in models do: objects by content, and others as a `Map` does. */
 export function isSameValue(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
+  if (a === b || Object.is(a, b)) return true;
   const key = objectKey(a);
   return key !== undefined && key === objectKey(b);
 }

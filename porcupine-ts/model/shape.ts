@@ -4,6 +4,11 @@ import { shown } from './excerpt.ts';
 export interface FieldType {
   readonly expected: string;
   accepts(value: unknown): boolean;
+  /**
+   * Returns false for a result with which a model cannot compute. A run may record more values than
+   * a file accepts, such as a list of objects. Default: the model can use any value.
+   */
+  readonly isUsable?: (value: unknown, initialState: unknown) => boolean;
 }
 
 /** Accepts any string. This and the following constants validate the built-in models' fields. */
@@ -38,6 +43,7 @@ export const ELEMENT: FieldType = {
 export const ELEMENTS: FieldType = {
   expected: 'a list of strings and finite numbers',
   accepts: (value) => Array.isArray(value) && value.every((each) => ELEMENT.accepts(each)),
+  isUsable: (value) => Array.isArray(value) || ArrayBuffer.isView(value),
 };
 
 /** Returns a type that accepts only the given strings. */
@@ -59,6 +65,7 @@ export function orNull(type: FieldType): FieldType {
 /** Returns a type that also accepts a missing field. */
 export function optional(type: FieldType): FieldType {
   return {
+    ...type,
     expected: `${type.expected}, or nothing`,
     accepts: (value) => value === undefined || type.accepts(value),
   };
@@ -101,6 +108,12 @@ export interface NeededResult {
 export const VALUE_RESULT: NeededResult = { field: 'value', bare: 'written', absent: null };
 /** The result of an operation that reads a whole collection. */
 export const LIST_RESULT: NeededResult = { field: 'values', bare: 'list', absent: [] };
+
+/** Formats the fields of an operation's output with their types, as in `{"value": a string}`. */
+export function typedForm({ output }: OperationShape): string {
+  const fields = Object.entries(output).map(([name, { expected }]) => `"${name}": ${expected}`);
+  return `{${fields.join(', ')}}`;
+}
 
 /** Formats the fields of an operation's output, as in `{"value": ...}`. */
 export function outputForm({ output }: OperationShape): string {

@@ -18,16 +18,18 @@ export interface AppendOutput {
   readonly value?: string;
 }
 
+const RESULT = { ...TEXT, isUsable: TEXT.accepts };
+
 const SHAPES: Readonly<Record<string, OperationShape>> = {
   get: {
     input: { key: TEXT },
-    output: { value: TEXT },
+    output: { value: RESULT },
     result: { field: 'value', bare: 'appended', absent: '' },
   },
   put: { input: { key: TEXT, value: TEXT }, output: {} },
   append: {
     input: { key: TEXT, value: TEXT },
-    output: { value: optional(TEXT) },
+    output: { value: optional(RESULT) },
     optionalResult: 'value',
   },
 };

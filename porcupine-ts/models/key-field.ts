@@ -1,3 +1,4 @@
+import { valueJson } from '../model/excerpt.ts';
 import { optional, type OperationShape, TEXT } from '../model/shape.ts';
 
 /** Selects one of several objects of a model. Omit the key if there is only one. */
@@ -29,11 +30,11 @@ export function callText(
   result?: string,
 ): string {
   const all = key === undefined ? values : [key, ...values];
-  const call = `${name}(${all.map((value) => JSON.stringify(value)).join(', ')})`;
+  const call = `${name}(${all.map(valueJson).join(', ')})`;
   return result === undefined ? call : `${call} -> ${result}`;
 }
 
 /** Formats a result on one line, or `?` if it is unknown. */
 export function resultText(result: unknown): string {
-  return result === undefined ? '?' : JSON.stringify(result);
+  return result === undefined ? '?' : valueJson(result);
 }

@@ -1,5 +1,6 @@
 import { decideWrittenOnce, type OnceEffect } from '../exact/written-once.ts';
 import type { Operation } from '../history/operation.ts';
+import { valueJson } from '../model/excerpt.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
 import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import type { Element } from './sequence.ts';
@@ -50,7 +51,7 @@ export const writeOnceRegisterModel: Model<Element | null, WriteOnceInput, Write
     const result = output?.ok === undefined ? '?' : output.ok ? 'ok' : 'failed';
     return callText('write', input, [input.value], result);
   },
-  describeState: (value) => (value === null ? 'not written' : JSON.stringify(value)),
+  describeState: (value) => (value === null ? 'not written' : valueJson(value)),
 };
 declareBuiltIn(writeOnceRegisterModel, SHAPES);
 

@@ -1,8 +1,8 @@
 import { builtInOf } from '../model/built-in.ts';
 import type { AnyModel } from '../model/model.ts';
 import type { OperationShape } from '../model/shape.ts';
-import { noteWrite, ResultReader } from '../reading/result-reader.ts';
-import { WrittenValues } from '../reading/written-values.ts';
+import { ResultReader } from '../reading/result-reader.ts';
+import { noteWrite, WrittenValues } from '../reading/written-values.ts';
 
 /** The number of latest written values that a bare result is compared with. */
 const MAX_WRITTEN = 2048;

@@ -1,4 +1,5 @@
 import { objectKey } from '../model/same-value.ts';
+import type { OperationShape } from '../model/shape.ts';
 
 /** The length of the prefix of a string that must consist of written strings. */
 const MATCHED_LENGTH = 64;
@@ -38,6 +39,12 @@ export class WrittenValues {
     }
     return false;
   }
+}
+
+/** Adds the value that an operation of a built-in model writes, if it has one. */
+export function noteWrite(written: WrittenValues, shape: OperationShape, input: unknown): void {
+  if ('value' in shape.input) written.add((input as { value: unknown }).value);
+  else if ('to' in shape.input) written.add((input as { to: unknown }).to);
 }
 
 function identityOf(value: unknown): unknown {
