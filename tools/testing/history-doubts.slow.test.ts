@@ -391,7 +391,9 @@ describe('a file', () => {
   });
 
   test.each([
-    [{}, 'sequential', 2, 'unknown'],
+    [{}, 'sequential', 1, 'unknown'],
+    [{}, 'sequential', 2, 'pass'],
+    [{ call: 0, return: 0 }, 'sequential', 1, 'unknown'],
     [{}, 'causal', 1, 'unknown'],
     [{}, 'causal', 3, 'violation'],
     [{}, 'linearizable', 2, 'pass'],

@@ -133,9 +133,8 @@ function outcomeOf(request: HistoryRequest): HistoryOutcome {
   const checked = isTransactional(model)
     ? checkIsolation(request, requested as AnyIsolationLevel)
     : checkLevels(request, requested as ConsistencyLevel);
-  const { result, levels } = request.lacksClients
-    ? withoutClientOrder(checked, requested)
-    : checked;
+  const needsClients = request.lacksClients === true && !holdsForAnyClients(request, checked);
+  const { result, levels } = needsClients ? withoutClientOrder(checked, requested) : checked;
   const decided: CheckVerdict = levels?.verdicts[requested] ?? result.verdict;
   const { violation } = result;
   const minimal =
@@ -164,6 +163,17 @@ type Results = Pick<HistoryOutcome, 'result' | 'levels'>;
 const NO_CLIENTS = {
   message: 'the file names no clients, so each client\'s order is unknown. Add a field "client"',
 };
+
+/**
+ * Returns true if the history meets its model's strongest level, and real time contains the order
+ * of every client. That order is open if an operation is called at the time at which one returns.
+ */
+function holdsForAnyClients({ model }: HistoryRequest, { levels }: Results): boolean {
+  if (levels?.verdicts[levelsOf(model)[0]!] !== 'ok') return false;
+  const { operations } = levels;
+  const returning = Map.groupBy(operations, (one) => one.return);
+  return operations.every((one) => (returning.get(one.call) ?? []).every((other) => other === one));
+}
 
 /**
  * Withdraws the levels that held only because each line counted as a client. A violation of such
