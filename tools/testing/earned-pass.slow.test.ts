@@ -23,15 +23,30 @@ function asking(reply: () => unknown, check: (reply: unknown) => void): Scenario
 
 test('an assertion of an imported node:assert is a check, and keeps its message', async () => {
   const sweep = (check: (reply: unknown) => void): Promise<unknown> =>
-    overSeeds(
-      asking(() => 1, check),
-      { seeds: 2, faults: [] },
+    asWholeTest(() =>
+      overSeeds(
+        asking(() => 1, check),
+        { seeds: 2, faults: [] },
+      ),
     );
 
   await expect(sweep(() => {})).rejects.toThrow('no check was evaluated');
   await expect(sweep((reply) => assert.strictEqual(reply, 1))).resolves.toBeDefined();
   await expect(sweep((reply) => assert.strict.ok(reply))).resolves.toBeDefined();
   await expect(sweep((reply) => assert.strictEqual(reply, 2))).rejects.toThrow('1 !== 2');
+});
+
+test('a test may collect values in a sweep, and make its assertion afterwards', async () => {
+  const replies: unknown[] = [];
+  const scenario = asking(
+    () => 1,
+    (reply) => void replies.push(reply),
+  );
+
+  await asWholeTest(async () => {
+    await overSeeds(scenario, { seeds: 2, faults: [], repeat: false });
+    expect(replies).toEqual([1, 1]);
+  });
 });
 
 test('a test must read the result of a failed run, but not of one that has passed', async () => {

@@ -107,7 +107,7 @@ export function adaptAssertions({ chai }: VitestModule): void {
   // getter does not appear in the stack trace of a failure.
   for (const name of ['assert', '_obj']) {
     interceptGetter(prototype, name, (read) => {
-      libraryAssertions.count++;
+      libraryAssertions[isGuarded() ? 'count' : 'outsideRuns']++;
       return read();
     });
   }
@@ -115,6 +115,7 @@ export function adaptAssertions({ chai }: VitestModule): void {
   // once it has crashed or its run has ended. These two members therefore must not see the test.
   for (const name of ['resolves', 'rejects']) {
     interceptGetter(prototype, name, (read, assertion) => {
+      if (!isGuarded()) return read();
       const test = chai.util.flag(assertion, 'vitest-test');
       chai.util.flag(assertion, 'vitest-test', undefined);
       const matchers = read();
@@ -142,7 +143,7 @@ function reportingPromises(matchers: object): object {
   });
 }
 
-/** Lets `intercept` handle each read of a property that happens during a run. */
+/** Lets `intercept` handle each read of a property. */
 function interceptGetter(
   prototype: object,
   name: string,
@@ -154,7 +155,7 @@ function interceptGetter(
   Object.defineProperty(prototype, name, {
     get(this: object): unknown {
       const read = (): unknown => Reflect.get(original, name, this);
-      return isGuarded() ? intercept(read, this) : read();
+      return intercept(read, this);
     },
   });
 }
