@@ -1,5 +1,6 @@
 import pc from 'picocolors';
 import type { Trace } from '../../../sim/index.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
 import { fieldsText, valueText } from '../../common/value-text.ts';
 import { callText, statusText, operationText } from '../text/state.ts';
 import { heldFieldText, type HeldState } from '../trace/held-state.ts';
@@ -29,7 +30,7 @@ const MAX_UNCHANGED = 4;
  * differ from the state after event `before`, and `-` marks those that are gone.
  */
 export function inspectLines(
-  trace: Trace,
+  { trace, history }: { readonly trace: Trace; readonly history: readonly HistoryLine[] },
   held: HeldState,
   now: number,
   before: number,
@@ -37,7 +38,7 @@ export function inspectLines(
   width: number,
 ): string[] {
   const ascending = [now, before].toSorted((a, b) => a - b);
-  const states = statesAfter(trace, ascending);
+  const states = statesAfter(trace, ascending, history);
   const past = new Map(states[ascending.indexOf(before)]?.map((state) => [state.node, state]));
   return (states[ascending.lastIndexOf(now)] ?? [])
     .filter((state) => node === undefined || state.node === node)

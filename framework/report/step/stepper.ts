@@ -150,7 +150,7 @@ export class Stepper {
     const since = `since event ${previous}`;
     const title = `After event ${current}, at ${this.momentOf(current)} ms (* changed ${since})`;
     const held = new HeldState(run.trace, await this.recorded({}));
-    const lines = inspectLines(run.trace, held, current, previous, node, options.width);
+    const lines = inspectLines(run, held, current, previous, node, options.width);
     return [title, ...lines, ...held.notesAfter(current)];
   }
 

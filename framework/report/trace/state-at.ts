@@ -1,5 +1,6 @@
 import type { Trace, TraceRecord } from '../../../sim/index.ts';
 import { byName } from '../../common/lists.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
 import { REPLY } from '../../explain/trace/messages.ts';
 import { TraceReplay, type ReplayedNode } from './trace-replay.ts';
 
@@ -13,18 +14,24 @@ export interface NodeState extends Readonly<Omit<ReplayedNode, 'unanswered'>> {
 }
 
 /** Returns the state of the nodes, sorted by name, after each event of an ascending list. */
-export function statesAfter(trace: Trace, events: readonly number[]): NodeState[][] {
+export function statesAfter(
+  trace: Trace,
+  events: readonly number[],
+  history?: readonly HistoryLine[],
+): NodeState[][] {
   const { records } = trace;
   const methods = methodsOf(records);
-  const replay = new TraceReplay();
+  const replay = new TraceReplay(history);
   return events.map((last, i) => {
     replay.apply(records.filter(({ event }) => event > (events[i - 1] ?? -1) && event <= last));
+    const latest = records.findLast(({ event }) => event <= last);
     return [...replay.nodes]
       .toSorted(([a], [b]) => byName(a, b))
       .map(([node, { unanswered, ...state }]) => ({
         node,
         ...state,
         fields: state.status === 'down' ? {} : state.fields,
+        operations: replay.operationsAt(node, latest!),
         calls: [...unanswered.values()].filter(({ label }) => methods.has(label)),
       }));
   });

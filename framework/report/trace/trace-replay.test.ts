@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { Trace, World, type FaultAction } from '../../../sim/index.ts';
+import { History, NO_ANSWER } from '../../definitions/define/history.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { ReplayedState } from '../cluster/replayed-state.ts';
 import { statesAfter } from './state-at.ts';
@@ -58,4 +59,23 @@ test('a view keeps the fields of a node that is down, and a report does not', as
     fields: { role: 'leader' },
   });
   expect(statesAfter(trace, [Infinity])[0]![1]!.fields).toEqual({});
+});
+
+test('only the operations that have neither returned nor been given up are running', async () => {
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace });
+  const history = new History(world.kernel);
+  world.addNode('c', async (env) => {
+    const call = (name: string, ms: number, output: unknown = {}): Promise<unknown> =>
+      history.record('c', name, () => env.sleep(ms).then(() => output));
+    await call('given up', 5, NO_ANSWER);
+    await Promise.all([call('slow', 100), call('fast', 10)]);
+  });
+  await world.run();
+  const events = trace.records
+    .filter(({ kind }) => kind === 'completion')
+    .map(({ event }) => event);
+  const states = statesAfter(trace, events, history.lines);
+
+  expect(states.map(([c]) => c!.operations.map(({ payload }) => payload))).toEqual([['slow'], []]);
 });

@@ -1,5 +1,6 @@
 /** Rebuilds the state of the nodes from a trace. The reports, the views and the viewer use it. */
 import type { TraceRecord } from '../../../sim/index.ts';
+import type { HistoryLine } from '../../definitions/define/history.ts';
 import { MessageIndex } from '../../explain/trace/message-index.ts';
 import { isArrival, messageOf, REPLY } from '../../explain/trace/messages.ts';
 import type { DeliveredMessage, Fields } from '../../pack/cluster-state.ts';
@@ -12,7 +13,7 @@ export interface ReplayedNode {
   incarnation: number;
   /** The published fields. A node that is down keeps its last values until it restarts. */
   fields: Fields;
-  /** The `invocation` records of the node's pending client operations. */
+  /** The `invocation` records of the node's client operations; see `TraceReplay.operationsAt`. */
   operations: readonly TraceRecord[];
   /** The `send` records of this incarnation that have no reply, by message. Some expect none. */
   readonly unanswered: Map<string, TraceRecord>;
@@ -28,6 +29,14 @@ export class TraceReplay {
   private readonly messages = new MessageIndex<TraceRecord>();
   /** The arrival of each request, by its event. */
   private readonly requests = new Map<number | undefined, TraceRecord>();
+  private readonly history: readonly HistoryLine[];
+  /** The history's line for each `invocation` record. The calls of a test in Go have none. */
+  private readonly lines = new Map<TraceRecord, HistoryLine | undefined>();
+
+  /** @param history says when each operation ends. By default, a node's oldest one returns first */
+  constructor(history: readonly HistoryLine[] = []) {
+    this.history = history;
+  }
 
   node(id: string): ReplayedNode {
     let node = this.nodes.get(id);
@@ -57,6 +66,14 @@ export class TraceReplay {
     node.fields = { ...node.fields, ...changed };
   }
 
+  /** Returns a node's operations that have neither returned nor been given up at a record. */
+  operationsAt(id: string, { event, timeUs }: TraceRecord): TraceRecord[] {
+    return this.node(id).operations.filter((call) => {
+      const { event: returned = Infinity, abandonedUs = Infinity } = this.lines.get(call) ?? {};
+      return returned > event && abandonedUs > timeUs;
+    });
+  }
+
   private applyToNode(id: string, record: TraceRecord): void {
     const { kind, label, n } = record;
     const node = this.node(id);
@@ -66,9 +83,13 @@ export class TraceReplay {
     if (kind === 'restart') node.fields = {};
     else if (kind === 'state') this.show(id, record.payload as Fields);
     else if (kind === 'save') node.files = filesAfter(node.files, record);
-    else if (kind === 'invocation') node.operations = [...node.operations, record];
-    else if (kind === 'completion') node.operations = node.operations.slice(1);
-    else if (kind === 'send' && !label.endsWith(REPLY))
+    else if (kind === 'invocation') {
+      if (label === 'invoke') this.lines.set(record, this.history[this.lines.size]);
+      node.operations = [...this.operationsAt(id, record), record];
+    } else if (kind === 'completion') {
+      const oldest = node.operations.find((call) => this.lines.get(call) === undefined);
+      node.operations = node.operations.filter((call) => call !== oldest);
+    } else if (kind === 'send' && !label.endsWith(REPLY))
       node.unanswered.set(messageOf(record)!, record);
     else if (kind === 'gave-up') {
       for (const [key, call] of node.unanswered)
