@@ -63,7 +63,7 @@ export function timelineOf(run: TracedRun | undefined, isShrunk: boolean = false
   const note = longLoopText(part);
   const head = [
     note === undefined ? [] : wrap(note, '   ', WIDTH),
-    taskLines(run.dump, WIDTH).lines,
+    taskLines(run.dump, WIDTH, undefined, run.result).lines,
   ];
   return [
     ...head.flatMap((lines) => (lines.length === 0 ? [] : [...lines, ''])),
