@@ -171,6 +171,13 @@ describe('withCluster', () => {
     await expect(withCluster('raft', {}, (one) => one.inject(fault))).rejects.toThrow(problem);
   });
 
+  test('lets client be the callback of map', () =>
+    withCluster('kv', {}, (cluster) => {
+      const clients = ([null, 7] as never[]).map(cluster.client);
+
+      expect(clients.map(({ id }) => id)).toEqual(['c0', 'c1']);
+    }));
+
   test('overlaps the calls of a concurrent client, and says once that others queue', async () => {
     const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
     const overlaps = (concurrent?: boolean): Promise<boolean[]> =>
