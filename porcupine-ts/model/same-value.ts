@@ -18,7 +18,7 @@ export function objectKey(value: unknown): string | undefined {
   }
 }
 
-/** Compares two values as the built-in models do: objects by content, and others as a `Map` does. */
+/** Compares two values as the built-in models do: objects by content, and others by value. */
 export function isSameValue(a: unknown, b: unknown): boolean {
   if (a === b || Object.is(a, b)) return true;
   const key = objectKey(a);
