@@ -1,5 +1,5 @@
 /** The neighbours of a test in the key/value labs, which get and put, or take locks. */
-import type { ClerkOptions, KvClerk } from '../../kvsrv/index.ts';
+import type { ClerkOptions, KvClerk, KvLab } from '../../kvsrv/index.ts';
 import type { Env, Random } from '../../sim/index.ts';
 import { drawClients, patienceSettings } from '../../framework/definitions/define/clients.ts';
 import type { ClientPlan, Decisions } from '../../framework/definitions/define/plan.ts';
@@ -73,12 +73,13 @@ export const kvRecipe: ClusterRecipe = {
  */
 export function addNeighbours(
   t: Tester<RecoveryOptions, unknown>,
+  lab: KvLab,
   makeClerk: (env: Env, settings: ClerkOptions) => KvClerk,
   locks?: TestLocks,
 ): void {
   for (const client of t.plan.clients.filter(({ id }) => isNeighbour(id))) {
     if (locks === undefined || client.intents[0]?.op !== 'hold') {
-      addKvClient(t, client, makeClerk, isOver(t));
+      addKvClient(t, lab, client, makeClerk, isOver(t));
       continue;
     }
     const intents = t.intentsOf(client, holdIntent);
