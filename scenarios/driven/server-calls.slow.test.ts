@@ -8,7 +8,7 @@ test('call passes its arguments to a server, and resolves with undefined while i
 
     expect(await cluster.call(leader, 'start', { n: 1 })).toMatchObject({ index: 1 });
     // @ts-expect-error: Raft has no such method.
-    await expect(cluster.call(leader, 'hasLease')).rejects.toThrow('has no method "hasLease"');
+    await expect(cluster.call(leader, 'noSuch')).rejects.toThrow('has no method "noSuch"');
     await expect(cluster.call('s9', 'getState')).rejects.toThrow('unknown node "s9"');
     cluster.crash(leader);
     expect(await cluster.call(leader, 'getState')).toBeUndefined();
