@@ -2,7 +2,6 @@
 /* oxlint-disable no-await-in-loop -- a reader takes one step after the other */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { packageFile } from '../../framework/common/node-package-file.ts';
 import type { Lesson, LessonStep } from '../../framework/pack/lesson.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 import { legibilityProblems } from './testing/legibility.ts';
@@ -23,7 +22,6 @@ const figure8 = lessonOf('figure-8');
 const figureSteps = figure8.steps.filter(({ formerNumber }) => formerNumber !== undefined);
 
 const PROJECTOR = { width: 1920, height: 1080 } as const;
-const README_PICTURE = 'docs/images/playground.png';
 const MIN_TEXT_PX = 16;
 
 const wrongOptionOf = ({ ask }: LessonStep): string =>
@@ -139,8 +137,6 @@ describePages('a lesson', (pages) => {
     const place = `lesson=figure-8&step=${figureSteps[2]!.name}&t=2180`;
     const page = await open('lesson=figure-8&step=3&t=2180', { width: 1600, height: 900 });
     await waitForText(page, '.panel-note', '3 of 5');
-    if (process.env['UPDATE_DOCS'] === '1')
-      await page.screenshot({ path: packageFile(README_PICTURE) });
     expect(await sharedFragment(page)).toBe(place);
     const clock = await page.locator('.clock').innerText();
     await clickButton(page, 'Timeline');
