@@ -19,6 +19,7 @@ const ALONE = [
   'net.cjs',
   'buffers.cjs',
   'http.cjs',
+  'web-socket.cjs',
   'dgram.cjs',
   'fs.cjs',
   'details.cjs',

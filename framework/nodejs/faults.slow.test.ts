@@ -139,7 +139,7 @@ const file = writeSources({
     exports.secure = () => fetch('https://server').catch(() => {});
     exports.watch = () => require('fs').watch('.');
     exports.inspect = () => require('inspector').open();
-    exports.socket = () => new WebSocket('ws://server');
+    exports.socket = () => new WebSocket('wss://server');
     exports.groups = () => process.setgroups([]);
     exports.hooks = () => require('v8').promiseHooks.onInit(() => {});
     exports.atomics = () => Atomics.waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
@@ -469,7 +469,7 @@ describe('bad input', () => {
     ['uses secure', 'TLS (fetch of https://server)'],
     ['uses watch', 'fs.watch'],
     ['uses inspect', 'inspector.open'],
-    ['uses socket', 'WebSocket'],
+    ['uses socket', 'TLS (WebSocket to server)'],
     ['uses groups', 'process.setgroups'],
     ['uses hooks', 'v8.promiseHooks.onInit'],
     ['uses atomics', 'Atomics.waitAsync'],

@@ -10,7 +10,6 @@ export const REFUSED_GLOBALS: readonly string[] = [
   'MessageChannel',
   'BroadcastChannel',
   'PerformanceMark',
-  'WebSocket',
 ];
 
 /** The globals that are undefined, because Node.js has them only with a flag. */
@@ -22,7 +21,7 @@ export const REPLACED: readonly string[] = [
   ...['clearImmediate', 'Date', 'performance', 'crypto', 'process', 'fetch', 'Buffer', 'Intl'],
   ...['WeakRef', 'FinalizationRegistry', 'WebAssembly', 'PerformanceObserver', 'File'],
   ...['CompressionStream', 'DecompressionStream', 'globalThis', 'global', 'Temporal'],
-  ...['navigator', 'sessionStorage'],
+  ...['navigator', 'sessionStorage', 'WebSocket'],
   ...REFUSED_GLOBALS,
   ...ABSENT_GLOBALS,
 ];

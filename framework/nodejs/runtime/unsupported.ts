@@ -14,11 +14,7 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
     /^(TLS|tls\.|https\.)/,
     'Use an http: URL, or turn TLS off in the options of the client or server.',
   ],
-  [/dispatcher/, 'Import fetch from the package undici instead.'],
-  [
-    /^(http\.)?WebSocket/,
-    'Import WebSocket from the package ws, and pass it to a library that needs one.',
-  ],
+  [/dispatcher/, 'Import it from the package undici instead.'],
   [/^http2\./, 'Use HTTP/1.1.'],
   [/^(child_process|cluster)\./, 'Run the other program as a node of its own, with nodeProgram.'],
   [/^worker_threads\./, 'Do the work on the main thread, or in a node of its own.'],
