@@ -167,6 +167,31 @@ describe('state from an earlier run', () => {
     expect(summary.seeds).toBe(3);
   });
 
+  test.each([
+    ['a closure', 'const filler = ((n = 0) => ({ fill: () => n++ || table.push(1) }))();'],
+    [
+      'a private field',
+      'const filler = new (class { #n = 0; fill() { this.#n++ || table.push(1); } })();',
+    ],
+    ['nothing', 'const filler = ((n = 1) => ({ fill: () => table.push(n) }))();'],
+  ])('has one entry in a table if %s records that it is filled', async (_, filler) => {
+    const file = writeSources({
+      'once.mjs': `
+        import { defineScenario } from 'faultlab';
+        const table = [];
+        ${filler}
+        export default defineScenario({
+          name: 'once',
+          description: 'fills a table when it is first needed',
+          setup: () => void filler.fill(),
+          run: async (t) => t.expect('has one entry', table.length === 1),
+        });`,
+    });
+    const summary = await overSeeds(await loadScenario(file('once.mjs')), { seeds: 3, faults: [] });
+
+    expect(summary.seeds).toBe(3);
+  });
+
   test('is not reset during a run by a concurrent test that draws a plan', async () => {
     const file = writeSources({
       'steps.mjs': `
