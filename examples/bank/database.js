@@ -1,5 +1,11 @@
 // Serves the folder data/ with PGlite, which is Postgres compiled to WebAssembly. PGlite has one
-// session, so the connections take turns with it, one transaction at a time.
+// session, so the connections take turns with it, one transaction at a time. Each has its own
+// prepared statements and notifications. These limits remain:
+// - A transaction that waits for another connection never ends.
+// - State that belongs to a session is rejected, such as `SET`, temporary tables and the options of
+//   a connection. The server sees only the text of a query, so it misses a stored function's SET.
+// - A `LISTEN` takes effect even if its transaction is rolled back.
+// - PGlite never calls fsync, so set `world: { disk: 'perfect' }` if this node may crash.
 import { createServer } from 'node:net';
 import { PGlite } from '@electric-sql/pglite';
 import { encode, fieldsOf, requestsOf, split, withOwnName } from './wire.js';
