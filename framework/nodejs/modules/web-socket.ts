@@ -16,6 +16,7 @@ const { MessageEvent, CloseEvent, ErrorEvent, Headers } = fetchClasses;
 const STATE = { CONNECTING: 0, OPEN: 1, CLOSING: 2, CLOSED: 3 };
 const CLOSE_CODE = { normal: 1000, protocolError: 1002, none: 1005, abnormal: 1006 };
 const MAX_REASON_BYTES = 123;
+const HTTP_TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
 
 /** The text that a server appends to the client's key before it hashes the key. */
 const KEY_SUFFIX = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
@@ -70,14 +71,14 @@ export class WebSocket extends EventTarget {
     const isList = Symbol.iterator in Object(given);
     const options = (isList ? { protocols: given } : (given ?? {})) as Options;
     if (options.dispatcher !== undefined) rejectUse('the option "dispatcher" of WebSocket');
-    const { protocols = [] } = options;
-    const offered = typeof protocols === 'string' ? [protocols] : [...protocols];
+    const offered = protocolList(options.protocols);
     const url = httpUrl(address);
     this.url = url.href.replace(/^http/, 'ws');
     const key = Buffer.from(Array.from({ length: 16 }, () => 256 * random())).toString('base64');
     const headers = {
+      'user-agent': 'node',
       ...Object.fromEntries(new Headers(options.headers)),
-      ...{ connection: 'upgrade', upgrade: 'websocket', 'user-agent': 'node' },
+      ...{ connection: 'upgrade', upgrade: 'websocket' },
       ...{ 'sec-websocket-key': key, 'sec-websocket-version': '13' },
       ...(offered.length > 0 && { 'sec-websocket-protocol': offered.join(', ') }),
     };
@@ -108,7 +109,9 @@ export class WebSocket extends EventTarget {
     this.#write(binary ? OPCODE.binary : OPCODE.text, payload, () => (this.bufferedAmount -= size));
   }
 
-  close(code?: number, reason: string = ''): void {
+  close(givenCode?: unknown, givenReason: unknown = ''): void {
+    const code = givenCode === undefined ? undefined : Number(givenCode);
+    const reason = String(givenReason);
     if (code !== undefined && code !== CLOSE_CODE.normal && !(code >= 3000 && code <= 4999))
       throw new DOMException('invalid code', 'InvalidAccessError');
     if (Buffer.byteLength(reason) > MAX_REASON_BYTES)
@@ -124,9 +127,11 @@ export class WebSocket extends EventTarget {
     this.readyState = STATE.OPEN;
     const frames = new FrameReader();
     if (head.length > 0) socket.unshift(head);
-    socket.on('data', (chunk: Buffer) => {
+    const read = (chunk: Buffer): void => {
       for (const frame of frames.read(chunk)) if (!socket.destroyed) this.#receive(frame);
-    });
+    };
+    // As in Node.js, code that awaits the event `open` continues before the first message arrives.
+    void Promise.resolve().then(() => socket.on('data', read));
     this.dispatchEvent(new Event('open'));
   }
 
@@ -199,6 +204,14 @@ function httpUrl(address: string | URL): URL {
   if (url?.protocol !== 'http:' || url.href.includes('#'))
     throw new DOMException(`Invalid URL of a WebSocket: ${String(address)}`, 'SyntaxError');
   return url;
+}
+
+function protocolList(protocols: Protocols = []): string[] {
+  const names = typeof protocols === 'string' ? [protocols] : Array.from(protocols, String);
+  const distinct = new Set(names.map((name) => name.toLowerCase()));
+  if (distinct.size < names.length || !names.every((name) => HTTP_TOKEN.test(name)))
+    throw new DOMException('Invalid Sec-WebSocket-Protocol value', 'SyntaxError');
+  return names;
 }
 
 function acceptsHandshake({ headers }: IncomingMessage, key: string, offered: string[]): boolean {

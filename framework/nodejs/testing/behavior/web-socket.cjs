@@ -1,5 +1,6 @@
 // oxlint-disable unicorn/prefer-add-event-listener -- The handler properties are under test.
 const { createHash } = require('node:crypto');
+const { once } = require('node:events');
 const http = require('node:http');
 const { codeOf, run } = require('./cases.cjs');
 
@@ -43,6 +44,10 @@ const routes = {
     socket.write(Buffer.concat([frame(0x81, 'last'), frame(0x88, [15, 161, 111, 107])]));
     socket.on('data', () => socket.end());
   },
+  '/greet'(socket, headers) {
+    socket.write(frame(0x81, headers['user-agent']));
+    echo(socket);
+  },
   '/hang-up': (socket) => socket.end(),
   '/not-utf-8': (socket) => socket.write(frame(0x81, [255])),
   '/stray-fragment': (socket) => socket.write(frame(0x80, 'a')),
@@ -55,11 +60,14 @@ const server = http.createServer().on('upgrade', ({ url, headers }, socket) => {
   const key = url === '/wrong-key' ? 'other' : headers['sec-websocket-key'];
   const accept = createHash('sha1').update(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`);
   const protocol = headers.choose ? `Sec-WebSocket-Protocol: ${headers.choose}\r\n` : '';
+  // The route's first frames arrive together with the handshake.
+  socket.cork();
+  process.nextTick(() => socket.uncork());
   socket.write(
     'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n' +
       `Sec-WebSocket-Accept: ${accept.digest('base64')}\r\n${protocol}\r\n`,
   );
-  (routes[url] ?? echo)(socket);
+  (routes[url] ?? echo)(socket, headers);
 });
 
 /** Logs the events of a connection until it closes. The client closes it after `count` messages. */
@@ -112,6 +120,17 @@ server.listen(0, '127.0.0.1', () =>
       await talk(log, '/echo', { start, count: 1 });
     },
     'a ping between fragments is answered': (log) => talk(log, '/fragments', { count: 2 }),
+    async 'a client that awaits the connection gets the first message'(log) {
+      const options = { headers: { 'User-Agent': 'mine' } };
+      const talking = talk(log, '/greet', { options, count: 1 });
+      await once(talking.socket, 'open');
+      talking.socket.onmessage = ({ data }) => log('late listener', data);
+      await talking;
+    },
+    async 'the arguments of close are converted'(log) {
+      for (const reason of [new Error('why'), null, 7])
+        await talk(log, '/echo', { start: (socket) => socket.close('1000', reason) });
+    },
     'the server closes': (log) => talk(log, '/goodbye'),
     async 'the server chooses a protocol'(log) {
       for (const choose of ['b', 'c', '']) {
@@ -131,6 +150,11 @@ server.listen(0, '127.0.0.1', () =>
       );
       talking.socket.close();
       await talking;
+    },
+    'a protocol is invalid'(log) {
+      const url = `ws://127.0.0.1:${server.address().port}`;
+      for (const protocols of ['', 'Bearer a', 'YQ==', ['a', 'A']])
+        log(codeOf(() => new WebSocket(url, protocols).readyState));
     },
     'a URL is invalid'(log) {
       for (const url of ['ftp://a', 'ws://a/#b', 'a']) log(codeOf(() => new WebSocket(url)));
