@@ -25,7 +25,7 @@ type Protocols = string | Iterable<string>;
 
 interface Options {
   readonly protocols?: Protocols;
-  readonly headers?: ConstructorParameters<typeof Headers>[0];
+  readonly headers?: RequestInit['headers'];
   readonly dispatcher?: unknown;
 }
 
