@@ -18,7 +18,10 @@ export interface AppendOutput {
   readonly value?: string;
 }
 
-const RESULT = { ...TEXT, isUsable: TEXT.accepts };
+const RESULT = {
+  ...TEXT,
+  isUsable: (value: unknown, initial: unknown) => TEXT.accepts(value) || value === initial,
+};
 
 const SHAPES: Readonly<Record<string, OperationShape>> = {
   get: {

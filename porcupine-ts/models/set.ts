@@ -130,6 +130,8 @@ function isContent(values: readonly Element[] | undefined, elements: readonly El
 
 function byTypeAndValue(a: Element, b: Element): number {
   if (typeof a !== typeof b) return typeof a < typeof b ? -1 : 1;
+  // NaN is neither less nor greater than a number, so it needs a place of its own.
+  if (Number.isNaN(a) !== Number.isNaN(b)) return Number.isNaN(a) ? -1 : 1;
   const first = objectKey(a) ?? a;
   const second = objectKey(b) ?? b;
   return first < second ? -1 : first > second ? 1 : 0;

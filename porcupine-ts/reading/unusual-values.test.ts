@@ -1,16 +1,17 @@
 /** Tests values that a run can record, but that a file of the model may not have. */
 import { expect, test } from 'vitest';
 import { checkOperations, models, type CheckResult } from '../index.ts';
+import type { AnyModel } from '../model/model.ts';
 import { MALFORMED } from './unchecked.ts';
 
 type Call = readonly [input: object, output: object];
 
-function check(model: string, ...calls: Call[]): CheckResult<unknown, unknown> {
+function check(model: string | AnyModel, ...calls: Call[]): CheckResult<unknown, unknown> {
   const history = calls.map(([input, output], i) => ({
     ...{ clientId: 'c', call: 2 * i, return: 2 * i + 1 },
     ...{ input: { key: 'k', ...input }, output },
   }));
-  return checkOperations(models[model]!, history);
+  return checkOperations(typeof model === 'string' ? models[model]! : model, history);
 }
 
 test.each<[string, Call, Call]>([
@@ -32,7 +33,29 @@ test.each<[string, object, Call]>([
   expect(check(model, [write, {}], read).verdict).toBe('illegal');
 });
 
+test.each<[string, object, string, unknown]>([
+  ['append', { op: 'put', value: 'a' }, 'get', 'a'],
+  ['counter', { op: 'add', delta: 1 }, 'read', 1],
+])(
+  'a copy of the model %s that starts as null reads null only at first',
+  (name, write, op, value) => {
+    const model = { ...models[name]!, init: () => null };
+    const absent: Call = [{ op }, { value: null }];
+
+    expect(check(model, absent, [write, {}], [{ op }, { value }]).verdict).toBe('ok');
+    expect(check(model, [write, {}], absent).verdict).toBe('illegal');
+  },
+);
+
 test.each<[string, (value: number) => Call[]]>([
+  [
+    'set',
+    (value) => [
+      [{ op: 'add', value: 2 }, {}],
+      [{ op: 'add', value }, {}],
+      [{ op: 'read' }, { values: [NaN, 2] }],
+    ],
+  ],
   [
     'register',
     (value) => [
