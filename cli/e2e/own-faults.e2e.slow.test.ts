@@ -173,6 +173,17 @@ describe('the search of a lab', () => {
 
     expect([code, out]).toEqual([0, expect.stringMatching(/faults not tried:[^;]*duplicate/)]);
   });
+
+  test.each([
+    'kv/in-memory --set operations=2',
+    'lock/in-memory --set rounds=1',
+    'raft/election-chaos --set servers=3 --set chaosMs=500',
+    'raft/network-chaos --set servers=3 --set chaosMs=500',
+  ])('crashes no server that may lack persistence, as in %s', async (line) => {
+    const { code, out } = await sweep(`${line} --faults auto`);
+
+    expect([code, out]).toEqual([0, expect.stringContaining('faults not tried: crash,')]);
+  });
 });
 
 test('a random fault that injects nothing has met no target', async () => {

@@ -39,6 +39,7 @@ type Own = Pick<Scenario, 'name' | 'description' | 'isChaos' | 'probes' | 'atLea
 function lockScenario({ draw, ...own }: Own): Scenario {
   return defineScenario({
     ...own,
+    isCrashFree: draw === drawWithoutCrashes,
     params,
     layers: kvLayers,
     budget: ({ safetyOnly }) => (safetyOnly ? undefined : BUDGET),

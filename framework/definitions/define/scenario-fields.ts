@@ -18,6 +18,8 @@ export interface CourseFields {
   readonly test?: string | undefined;
   /** True if the scenario injects many kinds of random faults, so that its seeds differ widely. */
   readonly isChaos?: boolean | undefined;
+  /** True if correct code need not persist its state, so that a search crashes no node. */
+  readonly isCrashFree?: boolean | undefined;
   /**
    * True for a single measurement, such as a figure or a memory test. A sweep then runs only one
    * seed. Its run has no trace, which would distort a measurement of memory, and cannot be shrunk.

@@ -62,11 +62,14 @@ export function faultLimitsOf(
 }
 
 /**
- * Returns the faults that a lab's handout excludes. If the network duplicated a put in lab 2, 4 or
- * 5, its clerk could get ErrVersion for a put that was applied.
+ * Returns the faults that a correct solution need not tolerate. If the network duplicated a put in
+ * lab 2, 4 or 5, its clerk could get ErrVersion for a put that was applied.
  */
-function labLimits({ lab }: Scenario): AutoFaults {
-  return lab === 2 || lab === 4 || lab === 5 ? { duplicate: false } : {};
+function labLimits({ lab, isCrashFree }: Scenario): AutoFaults {
+  return {
+    ...((lab === 2 || lab === 4 || lab === 5) && { duplicate: false }),
+    ...(isCrashFree === true && { crash: false }),
+  };
 }
 
 /** Returns the nodes that a user's scenario has added after `setup`. */

@@ -47,6 +47,7 @@ export const electionChaos: Scenario = defineScenario({
   name: 'raft/election-chaos',
   lab: 3,
   isChaos: true,
+  isCrashFree: true,
   description: 'elections under all faults except crashes; one leader must emerge after healing',
   params: z.object({
     servers: z.int().min(1).max(9).default(5).describe('number of servers'),
