@@ -192,6 +192,40 @@ describe('state from an earlier run', () => {
     expect(summary.seeds).toBe(3);
   });
 
+  test.each([
+    ['has functions', '() => 1', '', 'pass'],
+    ['is used next to a counter', '1', "await t.call('s', 'echo', ++id);", 'pass'],
+    [
+      'is used next to a set',
+      '1',
+      "t.expect('is fresh', seen.add(t.plan.seed).size === 1);",
+      'pass',
+    ],
+    ['is first used by a failing run', '1', "t.expect('holds', t.plan.seed !== '1');", 'violation'],
+  ])('keeps a table that is filled once and %s', async (_, entry, more, verdict) => {
+    const file = writeSources({
+      'once.mjs': `
+        import { defineScenario } from 'faultlab';
+        const [table, seen] = [[], new Set()];
+        let id = 0;
+        const fill = ((n = 0) => () => n++ || table.push(${entry}))();
+        export default defineScenario({
+          name: 'once',
+          description: 'fills a table when it is first needed',
+          setup: (t) => t.addNode('s', (env) => env.serve({ echo: (one) => one })),
+          async run(t) {
+            fill();
+            t.expect('has one entry', table.length === 1);
+            ${more}
+          },
+        });`,
+    });
+    const scenario = await loadScenario(file('once.mjs'));
+
+    expect((await runScenario(scenario, 1)).result.verdict).toBe(verdict);
+    expect((await runScenario(scenario, 2)).result.verdict).toBe('pass');
+  });
+
   test('is not reset during a run by a concurrent test that draws a plan', async () => {
     const file = writeSources({
       'steps.mjs': `
