@@ -59,7 +59,7 @@ const server = http.createServer().on('upgrade', ({ url, headers }, socket) => {
     return void socket.end('HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n');
   const key = url === '/wrong-key' ? 'other' : headers['sec-websocket-key'];
   const accept = createHash('sha1').update(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`);
-  const protocol = headers.choose ? `Sec-WebSocket-Protocol: ${headers.choose}\r\n` : '';
+  const protocol = headers.choose ? `Sec-WebSocket-Protocol: ${String(headers.choose)}\r\n` : '';
   // The route's first frames arrive together with the handshake.
   socket.cork();
   process.nextTick(() => socket.uncork());
