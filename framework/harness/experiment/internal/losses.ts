@@ -24,6 +24,7 @@ export function statesOf(
   effects: readonly ProgressEffect[],
   topology: Topology,
 ): NodeState[] {
+  if (down.length + cutOff.length === 0) return [];
   const plain = survivorsOf(
     effects.flatMap(({ like, state }) => (state === undefined ? (like ?? []) : [])),
     topology,
