@@ -1,4 +1,4 @@
-/** Checks the rules that make the built-in lessons teach, as docs/views.md states them. */
+/** Checks the rules that make the built-in lessons teach. */
 import { describe, expect, test } from 'vitest';
 import type { LessonStep } from '../framework/pack/lesson.ts';
 import { packs } from './catalogue.ts';

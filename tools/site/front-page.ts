@@ -55,7 +55,7 @@ finds [published bugs](docs/gallery.md) in models of Raft, Paxos and Kafka.
 
 ## Get Faultlab
 Download <a href="${tarball}" download>${tarball}</a>, and [install it](docs/installation.md) with
-Node.js 26. Faultlab is not on npm. ${source}
+Node.js 26.1 or newer. Faultlab is not on npm. ${source}
 \`\`\`sh
 npm install -g ./${tarball}
 npx faultlab demo
