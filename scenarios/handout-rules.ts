@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import type { HandoutRule } from '../framework/definitions/define/handout-rule.ts';
 import type { Hint } from '../framework/pack/pack.ts';
-import type { Scenario } from '../framework/definitions/define/scenario.ts';
+import { asCourseScenario, type Scenario } from '../framework/definitions/define/scenario.ts';
 import { CHECK_RULES } from '../framework/harness/run/run-checks.ts';
 import { withSkippableFaults } from '../framework/authoring/workload/rpc-faults.ts';
 import { observers } from './stricter.ts';
@@ -68,7 +68,7 @@ export function withRules(scenarios: readonly Scenario[], lists: readonly RuleLi
     const params = scenario.params.extend({ [CHECK_RULES]: checkRulesField });
     const assumed = usual && { brokenAssumptions: scenario.brokenAssumptions ?? usual };
     return {
-      ...scenario,
+      ...asCourseScenario(scenario),
       ...assumed,
       params,
       ruleOf,

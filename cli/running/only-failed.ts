@@ -16,6 +16,7 @@ import {
 } from '../../framework/report/store/node-sweep-file.ts';
 import type { SweepRound } from './other-tests.ts';
 import type { SweepPart } from './sweep-header.ts';
+import { sweptSeed } from '../../framework/definitions/define/run-seed.ts';
 
 /** The failures of a saved sweep, and the seeds of that whole sweep. */
 export interface LastFailures extends Pick<SweepPart, 'range' | 'whole'> {
@@ -116,7 +117,7 @@ function failedRoundsOf(saved: StoredSweep): SweepRound[] {
     const turns = (result.otherRuns ?? [])
       .filter(({ failure }) => failure !== undefined)
       .map(({ test, seed }) => ({ test, seed }));
-    return isAsExpected(result) && turns.length === 0 ? [] : { seed: result.seed, turns };
+    return isAsExpected(result) && turns.length === 0 ? [] : { seed: sweptSeed(result), turns };
   });
 }
 

@@ -29,6 +29,7 @@ async function request(
 export default defineScenario({
   name: 'bank',
   description: 'no acknowledged deposit is lost',
+  autoFaults: false,
   params: z.object({
     api: z.string().default('api.js').describe('the entry file of the service'),
   }),

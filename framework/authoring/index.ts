@@ -1,6 +1,8 @@
 /** The exports that the other folders use. Users get only those of public.ts. */
 export * from './public.ts';
 export { lastingKinds, roles } from '../definitions/define/chaos.ts';
+export { faultFamilies } from '../definitions/define/cluster.ts';
+export { asCourseScenario } from '../definitions/define/scenario.ts';
 export { CORRECT, multipleChoice } from '../pack/multiple-choice.ts';
 export {
   expectClientsDone,

@@ -13,6 +13,15 @@ export type Problem =
       readonly subject?: Subject | undefined;
     };
 
+/** The result of a check: true or nothing if it holds, and otherwise false or a description. */
+export type Outcome = Problem | boolean | undefined;
+
+/** Returns the problem that a check has found, or undefined if it holds. */
+export function problemIn(outcome: Outcome): Problem | undefined {
+  if (outcome === false) return 'it returned false; return a message to say what is wrong';
+  return outcome === true ? undefined : outcome;
+}
+
 /**
  * The data that a violation is about, such as `{ key: 'x', value: 'c1-7' }` or
  * `{ index: 137, node: ['s0', 's2'] }`. The report's timeline prefers the changes and requests that

@@ -2,7 +2,6 @@ import { z } from 'zod';
 import {
   anyOf,
   bankWorkload,
-  defineSystem,
   inEachGroup,
   notFrom,
   minorityOf,
@@ -41,6 +40,7 @@ import { QUORUM_CHECK, scenarios } from './scenarios.ts';
 import { SINGLE_READ_CHECK, smartStorage, smartStorageHints } from './smart-storage.ts';
 import { views } from './view.ts';
 import { withAllBalances } from '../../framework/authoring/workload/transactions.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 /** Returns the storage nodes of each availability zone, by names such as `zoneA`. */
 function zonesOf(nodes: readonly string[]): Record<string, string[]> {
@@ -49,7 +49,7 @@ function zonesOf(nodes: readonly string[]): Record<string, string[]> {
   return zones;
 }
 
-export const aurora: Pack = defineSystem({
+export const aurora: Pack = defineCourseSystem({
   name: 'aurora',
   file: 'systems/aurora/system.ts',
   isBuiltIn: true,

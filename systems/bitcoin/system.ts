@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import {
-  defineSystem,
   fleet,
   type NodeContext,
   type Outage,
@@ -29,6 +28,7 @@ import { type BitcoinLayers, bitcoinLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { type ShownBlock, views } from './view.ts';
 import { type BitcoinParams, homeOf, paymentWorkload, Wallet } from './workload.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 type Context = NodeContext<BitcoinParams, BitcoinLayers, BitcoinObserver, SystemEvent>;
 
@@ -84,7 +84,7 @@ function outagesOf({ miners, clients }: BitcoinParams): Outage[] {
   ]);
 }
 
-export const bitcoin: Pack = defineSystem({
+export const bitcoin: Pack = defineCourseSystem({
   name: 'bitcoin',
   file: 'systems/bitcoin/system.ts',
   isBuiltIn: true,

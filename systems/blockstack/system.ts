@@ -1,11 +1,5 @@
 import { z } from 'zod';
-import {
-  defineSystem,
-  fleet,
-  notFrom,
-  type Pack,
-  settableMs,
-} from '../../framework/authoring/index.ts';
+import { fleet, notFrom, type Pack, settableMs } from '../../framework/authoring/index.ts';
 import type { ShownBlock } from '../bitcoin/view.ts';
 import { hasAwkwardInputs } from '../../framework/authoring/workload/awkward-inputs.ts';
 import { withBoundedChain } from '../bitcoin/long-runs.ts';
@@ -22,8 +16,9 @@ import { scenarios } from './scenarios.ts';
 import { LOOKUP_CHECK, User } from './user.ts';
 import { views } from './view.ts';
 import { nameWorkload } from './workload.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
-export const blockstack: Pack = defineSystem({
+export const blockstack: Pack = defineCourseSystem({
   name: 'blockstack',
   file: 'systems/blockstack/system.ts',
   isBuiltIn: true,

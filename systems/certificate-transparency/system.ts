@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import {
-  defineSystem,
   fleet,
   healToLan,
   type NodeContext,
@@ -28,6 +27,7 @@ import { PROOFS_CHECK, scenarios } from './scenarios.ts';
 import { revealLog } from './tree-view.ts';
 import { views } from './view.ts';
 import { type CtParams, makeCaller, visitWorkload } from './workload.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 type Context = NodeContext<CtParams, CtLayers, CtObserver, CtEvent>;
 
@@ -103,7 +103,7 @@ function startMonitor(env: Env, context: Context): void {
   layers.makeCtMonitor(env, { ...auditorConfig(env, context), notifyOwner }, layers.rules);
 }
 
-export const certificateTransparency: Pack = defineSystem({
+export const certificateTransparency: Pack = defineCourseSystem({
   name: 'certificate-transparency',
   prefix: 'ct',
   file: 'systems/certificate-transparency/system.ts',

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import {
   anyOf,
-  defineSystem,
   drawCrashes,
   fleet,
   lastingKinds,
@@ -25,11 +24,12 @@ import { chainLayers, craqLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 import { failureDuringJoin, route, routeHint } from './route.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 /** Servers retransmit an update after this many ms. */
 const RETRANSMIT_MS = 100;
 
-export const chainReplication: Pack = defineSystem({
+export const chainReplication: Pack = defineCourseSystem({
   name: 'chain-replication',
   prefix: 'chain',
   file: 'systems/chain-replication/system.ts',

@@ -3,7 +3,6 @@ import {
   anyMinority,
   bankWorkload,
   countOutcomes,
-  defineSystem,
   drawCrashes,
   type EventInvariant,
   fleet,
@@ -35,6 +34,7 @@ import { scenarios } from './scenarios.ts';
 import { serveEpochs } from './services.ts';
 import { snapshotsShowEpochs } from './snapshot-check.ts';
 import { views } from './view.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 const READS_WAIT = 'a read that must be up to date waits for the next epoch';
 
@@ -42,7 +42,7 @@ const GIVE_UP_MS = 1000;
 /** The number of snapshots that the checks can afford in a long experiment. */
 const MAX_SNAPSHOTS = 10_000;
 
-export const chardonnay: Pack = defineSystem({
+export const chardonnay: Pack = defineCourseSystem({
   name: 'chardonnay',
   file: 'systems/chardonnay/system.ts',
   isBuiltIn: true,

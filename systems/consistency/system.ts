@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import {
   causalWorkload,
-  defineSystem,
   fleet,
   LEVEL_CHECK,
   type Pack,
@@ -18,6 +17,7 @@ import { quorums } from './quorum-lesson.ts';
 import { registerLayers } from './reference.ts';
 import { moves, type RegisterParams, scenarios } from './scenarios.ts';
 import { views } from './view.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 const REPLICAS = fleet('s', regionNames.length);
 const REPEAT_MS = 300;
@@ -42,7 +42,7 @@ function configOf({ strength, readQuorum, writeQuorum, gossipMs }: RegisterParam
   return { strength, replicas: REPLICAS, readQuorum, writeQuorum, gossipMs, repeatMs: REPEAT_MS };
 }
 
-export const consistency: Pack = defineSystem({
+export const consistency: Pack = defineCourseSystem({
   name: 'consistency',
   file: 'systems/consistency/system.ts',
   isBuiltIn: true,

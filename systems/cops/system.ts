@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import {
   causalWorkload,
-  defineSystem,
   LEVEL_CHECK,
   type Pack,
   regionNames,
@@ -15,6 +14,7 @@ import { photoAndAlbum } from './lesson.ts';
 import { copsLayers } from './reference.ts';
 import { type CopsParams, datacentersOf, scenarios, sitesOf } from './scenarios.ts';
 import { views } from './view.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 const REPEAT_MS = 300;
 const DATACENTERS_RULE = 'COPS needs 2 or 3 datacenters, because the network has 3 regions';
@@ -29,7 +29,7 @@ function configOf(params: CopsParams, region: string | undefined): CopsConfig {
   };
 }
 
-export const cops: Pack = defineSystem({
+export const cops: Pack = defineCourseSystem({
   name: 'cops',
   file: 'systems/cops/system.ts',
   isBuiltIn: true,

@@ -2,7 +2,6 @@ import { z } from 'zod';
 import {
   anyMinority,
   anyOf,
-  defineSystem,
   FIRST_BALANCE,
   inEachGroup,
   minorityOf,
@@ -23,6 +22,7 @@ import { tableLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 import { tableWorkload } from './workload.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 /**
  * After a coordinator with a fast clock has written an item, the item rejects the transactions of
@@ -31,7 +31,7 @@ import { tableWorkload } from './workload.ts';
 const MAX_CLOCK_ERROR_MS = 10_000;
 const CLOCKS_AGREE = `timestamps are wrong by at most ${MAX_CLOCK_ERROR_MS / 1000} s`;
 
-export const dynamodb: Pack = defineSystem({
+export const dynamodb: Pack = defineCourseSystem({
   name: 'dynamodb',
   file: 'systems/dynamodb/system.ts',
   isBuiltIn: true,

@@ -2,7 +2,6 @@ import { z } from 'zod';
 import {
   bankWorkload,
   countOutcomes,
-  defineSystem,
   fleet,
   lastingKinds,
   type Pack,
@@ -29,8 +28,9 @@ import { allOrNothing, expectRecovered, FarmObserver } from './observer.ts';
 import { farmLayers } from './reference.ts';
 import { crashPoints, scenarios } from './scenarios.ts';
 import { views } from './view.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
-export const farm: Pack = defineSystem({
+export const farm: Pack = defineCourseSystem({
   name: 'farm',
   file: 'systems/farm/system.ts',
   isBuiltIn: true,

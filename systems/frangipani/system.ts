@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import {
   anyOf,
-  defineSystem,
   directoryWorkload,
   fleet,
   notFrom,
@@ -36,10 +35,11 @@ import { frangipaniLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 import { boundedDrift } from '../parts/lease.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 const retryMs = RETRY_MS;
 
-export const frangipani: Pack = defineSystem({
+export const frangipani: Pack = defineCourseSystem({
   name: 'frangipani',
   file: 'systems/frangipani/system.ts',
   isBuiltIn: true,

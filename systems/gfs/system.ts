@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import {
   anyOf,
-  defineSystem,
   fileWorkload,
   fleet,
   notFrom,
@@ -25,11 +24,12 @@ import { ATTEMPTS } from './rpc.ts';
 import { RESUME_CHECK, scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 import { boundedDrift } from '../parts/lease.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 /** A cached location may name a stale replica, or a file that has been renamed (§2.7.1). */
 const READS_LOCATE = 'a read that must be up to date uses no cached location';
 
-export const gfs: Pack = defineSystem({
+export const gfs: Pack = defineCourseSystem({
   name: 'gfs',
   file: 'systems/gfs/system.ts',
   isBuiltIn: true,

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import {
   anyOf,
-  defineSystem,
   fleet,
   type Pack,
   refuseLong,
@@ -24,6 +23,7 @@ import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 import { type GroveSettings, groupOf, groveWorkload, makeClient, serversOf } from './workload.ts';
 import { localReads, localReadsHint } from './local-reads.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 /**
  * Returns node options for a clock that is synchronized once per second, to within `clockMs` of the
@@ -34,7 +34,7 @@ function boundedClock(_: string, { clockMs }: GroveSettings): NodeOptions {
   return { clock: clockProfile({ name: 'grove', description: '', syncEveryMs: 1000, ...error }) };
 }
 
-export const grove: Pack = defineSystem({
+export const grove: Pack = defineCourseSystem({
   name: 'grove',
   file: 'systems/grove/system.ts',
   isBuiltIn: true,

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import {
   anyOf,
-  defineSystem,
   drawCrashes,
   fleet,
   notFrom,
@@ -33,8 +32,9 @@ import {
   runFunction,
 } from './workload.ts';
 import { serveStripes } from './zone.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
-export const lambda: Pack = defineSystem({
+export const lambda: Pack = defineCourseSystem({
   name: 'lambda',
   file: 'systems/lambda/system.ts',
   isBuiltIn: true,

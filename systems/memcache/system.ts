@@ -2,7 +2,6 @@ import { z } from 'zod';
 import {
   anyOf,
   causalWorkload,
-  defineSystem,
   notFrom,
   type Pack,
   regionNames,
@@ -31,6 +30,7 @@ import { memcacheLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { serveGutter, serveMarkers } from './support-servers.ts';
 import { views } from './view.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 const REGIONS_ERROR = 'there must be 1 to 3 regions, because the simulated network has only 3';
 /**
@@ -45,7 +45,7 @@ const inRegion = {
   isSynchronous: true,
 };
 
-export const memcache: Pack = defineSystem({
+export const memcache: Pack = defineCourseSystem({
   name: 'memcache',
   file: 'systems/memcache/system.ts',
   isBuiltIn: true,

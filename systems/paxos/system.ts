@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import {
   anyMinority,
-  defineSystem,
   fleet,
   type Pack,
   stringWorkload,
@@ -27,8 +26,9 @@ import type { StoreConfig } from './store.ts';
 import { views } from './view.ts';
 import { readAtEveryServer } from './workload.ts';
 import { handoverHint } from './handovers.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
-export const paxos: Pack = defineSystem({
+export const paxos: Pack = defineCourseSystem({
   name: 'paxos',
   file: 'systems/paxos/system.ts',
   ungradedTests: { 'paxos/new-leaders': { seeds: 30 } },

@@ -1,11 +1,5 @@
 import { z } from 'zod';
-import {
-  anyOf,
-  defineSystem,
-  type Pack,
-  settableMs,
-  stringWorkload,
-} from '../../framework/authoring/index.ts';
+import { anyOf, type Pack, settableMs, stringWorkload } from '../../framework/authoring/index.ts';
 import { bugs } from './bugs.ts';
 import { PbftObserver, replicasOf } from './cluster.ts';
 import { crashPoints } from './contract.ts';
@@ -22,8 +16,9 @@ import { MESSAGE_CHECKS, MessageChecks } from './message-checks.ts';
 import { pbftLayers } from './reference.ts';
 import { drawLiars, scenarios } from './scenarios.ts';
 import { views } from './view.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
-export const pbft: Pack = defineSystem({
+export const pbft: Pack = defineCourseSystem({
   name: 'pbft',
   file: 'systems/pbft/system.ts',
   isBuiltIn: true,

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import {
   anyOf,
-  defineSystem,
   fleet,
   type Pack,
   refuseLong,
@@ -22,6 +21,7 @@ import { scenarios } from './scenarios.ts';
 import { revealReplica, views } from './view.ts';
 import { makeClient, type RaftSettings, raftWorkload, withFixedTimes } from './workload.ts';
 import { boundedDrift } from '../parts/lease.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 /**
  * Returns the initial voters of each group, with the leader first. Leaders are assigned to the
@@ -38,7 +38,7 @@ function placeGroups(
   });
 }
 
-export const raftBeyond: Pack = defineSystem({
+export const raftBeyond: Pack = defineCourseSystem({
   name: 'raft-beyond',
   file: 'systems/raft-beyond/system.ts',
   isBuiltIn: true,

@@ -2,7 +2,6 @@ import { z } from 'zod';
 import {
   anyMinority,
   countOutcomes,
-  defineSystem,
   drawCrashes,
   expectLocksReleased,
   inEachGroup,
@@ -28,8 +27,9 @@ import { spannerLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 import { spannerWorkload } from './workload.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
-export const spanner: Pack = defineSystem({
+export const spanner: Pack = defineCourseSystem({
   name: 'spanner',
   file: 'systems/spanner/system.ts',
   isBuiltIn: true,

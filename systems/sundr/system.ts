@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import {
-  defineSystem,
   fleet,
   healToLan,
   type Pack,
@@ -20,11 +19,12 @@ import { boxFor, runBox } from './time-stamp-box.ts';
 import { serveUser } from './user-machine.ts';
 import { views } from './view.ts';
 import { fileWorkload, makeApplication } from './workload.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 /** A client compares the box's time stamp with its own clock, and waits while it seems too old. */
 const CLOCKS_AGREE = 'clocks are wrong by at most a quarter of boxMs';
 
-export const sundr: Pack = defineSystem({
+export const sundr: Pack = defineCourseSystem({
   name: 'sundr',
   file: 'systems/sundr/system.ts',
   isBuiltIn: true,

@@ -1,4 +1,4 @@
-import { definePack, type Pack } from '../../framework/authoring/index.ts';
+import { asCourseScenario, definePack, type Pack } from '../../framework/authoring/index.ts';
 import { compare } from './compare.ts';
 
 export const transactions: Pack = definePack({
@@ -10,6 +10,6 @@ export const transactions: Pack = definePack({
   summary:
     'One bank workload runs on five transaction systems, to show what each design costs in ' +
     'latency, aborts and messages.',
-  scenarios: [compare],
+  scenarios: [asCourseScenario(compare)],
   mainScenario: compare.name,
 });

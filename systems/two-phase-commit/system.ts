@@ -2,7 +2,6 @@ import { z } from 'zod';
 import {
   bankWorkload,
   countOutcomes,
-  defineSystem,
   expectLocksReleased,
   fleet,
   type Pack,
@@ -19,11 +18,12 @@ import { preparedMustWait } from './lesson.ts';
 import { commitLayers } from './reference.ts';
 import { ACKNOWLEDGED_CHECK, scenarios } from './scenarios.ts';
 import { views } from './view.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 /** The time allowed for the last outcomes to reach the workers: ten retransmission intervals. */
 const SETTLE_MS = 10 * TIMEOUTS.repeatMs;
 
-export const twoPhaseCommit: Pack = defineSystem({
+export const twoPhaseCommit: Pack = defineCourseSystem({
   name: 'two-phase-commit',
   prefix: '2pc',
   file: 'systems/two-phase-commit/system.ts',

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import {
   anyOf,
-  defineSystem,
   fleet,
   type Pack,
   refuseLong,
@@ -17,11 +16,12 @@ import { hostLayers } from './reference.ts';
 import { aimedAtPair, scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 import { channelHint, heldLog } from './channel.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 /** The time within which a spare host must become the new backup once the faults have ended. */
 const REJOIN_MS = 500;
 
-export const vmFt: Pack = defineSystem({
+export const vmFt: Pack = defineCourseSystem({
   name: 'vm-ft',
   file: 'systems/vm-ft/system.ts',
   isBuiltIn: true,

@@ -2,7 +2,6 @@ import { z } from 'zod';
 import {
   drawCrashes,
   anyMinority,
-  defineSystem,
   fleet,
   type Pack,
   settableMs,
@@ -25,10 +24,11 @@ import { Tree } from './tree.ts';
 import { views } from './view.ts';
 import { textClient } from './workloads.ts';
 import { absentServer, absentServerHint } from './absent-server.ts';
+import { defineCourseSystem } from '../parts/course-system.ts';
 
 const READS_SYNC = 'a read that must be up to date follows a sync';
 
-export const zookeeper: Pack = defineSystem({
+export const zookeeper: Pack = defineCourseSystem({
   name: 'zookeeper',
   file: 'systems/zookeeper/system.ts',
   isBuiltIn: true,

@@ -54,8 +54,8 @@ export class DistinctFailures {
    * Stores a failure of the search. Prints the first at once, because shrinking takes time.
    * @param seed the seed that repeats the search
    */
-  addFound(run: Run, seed: string): void {
-    const { expected, reason = `expected a ${expected}` } = run.result;
+  addFound(run: Run): void {
+    const { seed, expected, reason = `expected a ${expected}` } = run.result;
     if (this.runs.size === 0) this.print(`seed ${seed} fails (before shrinking): ${reason}`);
     this.add(run);
   }

@@ -42,18 +42,14 @@ export function conflictingSetting(
  * test rules out with its own `autoFaults`.
  * @param limits the limits of the current test
  */
-export function isRuledOut(
-  plan: Plan,
-  { autoFaults = {} }: Scenario,
-  limits: FaultLimits,
-): boolean {
+export function isRuledOut(plan: Plan, { autoFaults }: Scenario, limits: FaultLimits): boolean {
   const aimed = aimedEntries(plan);
   const drawn = {
     faults: plan.faults.filter((fault) => !aimed.includes(fault)),
     overrides: plan.overrides.filter((override) => !aimed.includes(override)),
   };
   const isAllowedBy = (some: FaultLimits): boolean => new PlanLimiter(some, drawn).allows(plan);
-  return !isAllowedBy(limits) && isAllowedBy({ ...limits, autoFaults });
+  return !isAllowedBy(limits) && isAllowedBy({ ...limits, autoFaults: { ...autoFaults } });
 }
 
 /** Returns those of the named parameters of a plan that shrinking cannot have changed. */

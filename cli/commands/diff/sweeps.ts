@@ -8,6 +8,7 @@ import { jobsFor } from '../../options/jobs.ts';
 import { ProgressLine } from '../../terminal/progress.ts';
 import { Runs } from '../../runs.ts';
 import { optionsOfWords } from '../../options/fixture-options.ts';
+import { sweptSeed } from '../../../framework/definitions/define/run-seed.ts';
 
 /** Returns true if the arguments are sweep files rather than runs. */
 export function areSweeps(paths: readonly string[]): boolean {
@@ -59,7 +60,7 @@ async function rerunSweep(
   saved: readonly RunResult[],
   interrupted: AbortSignal,
 ): Promise<RunResult[] | undefined> {
-  const seeds = saved.map(({ seed }) => seed);
+  const seeds = saved.map(sweptSeed);
   const options = optionsOfWords(header.options);
   const runs = await Runs.open(header.target, options, interrupted, jobsFor({}, seeds.length));
   const status = new ProgressLine();

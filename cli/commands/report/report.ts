@@ -1,7 +1,7 @@
 import { readdirSync, statSync, existsSync, rmSync } from 'node:fs';
 import { join, basename, dirname } from 'node:path';
 import { worstExitCode } from '../../../framework/definitions/judge/exit-code.ts';
-import { runFolder } from '../../../framework/report/store/node-output-folder.ts';
+import { freeFolder, runFolder } from '../../../framework/report/store/node-output-folder.ts';
 import { isSweepFile, StoredSweep } from '../../../framework/report/store/node-sweep-file.ts';
 import { drifted, groupKey, type SweepSummary } from '../../../framework/harness/sweep/summary.ts';
 import { mergeSweep, partsByScenario } from './merge.ts';
@@ -81,7 +81,8 @@ function foldersBeside({ path }: StoredSweep, { groups }: SweepSummary): Map<str
     const key = groupKey(group);
     // The other tests of a lab are one level higher, unless a release before 0.20.0 has saved them.
     const parents = [dirname(path), ...(group.tests ? [dirname(dirname(path))] : [])];
-    return parents.map((parent) => [key, join(parent, basename(runFolder('', key)))] as const);
+    const name = basename(runFolder('', key));
+    return parents.map((parent) => [key, freeFolder(join(parent, name), group.smallest)] as const);
   });
   return new Map(kept.filter(([, folder]) => existsSync(folder)));
 }

@@ -12,7 +12,7 @@ import {
 } from '../../../framework/definitions/judge/exit-code.ts';
 import { isAsExpected } from '../../../framework/definitions/judge/result.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
-import { runFolder, writeRun } from '../../../framework/report/store/node-output-folder.ts';
+import { runFolder } from '../../../framework/report/store/node-output-folder.ts';
 import { updateRegression } from '../../../framework/report/store/node-regression-file.ts';
 import { regressionFiles } from '../../../framework/report/store/node-find-regressions.ts';
 import { counted } from '../../../framework/report/text/run.ts';
@@ -99,11 +99,11 @@ export async function reportNearby(
   if (failure === undefined) return { tried };
   const { run: found, summary } = failure;
   const target = runFolder(runs.info.name, `${basename(file, '.json')}-nearby`);
-  const from = { plan: found.plan!, file: join(target, 'plan.json') };
+  const from = { plan: { ...found.plan!, derivation: 'varied' as const } };
   const again = await runs.run({ from, isTraced: true });
   // A failure counts even if it does not repeat.
-  const traced = again === undefined || isAsExpected(again.result) ? found : again;
-  const folder = writeRun(target, traced);
+  const failed = again === undefined || isAsExpected(again.result) ? found : again;
+  const { report: traced, folder } = runs.saveDerived(target, failed);
   if (update === true) updateRegression(file, traced.plan!, traced.result);
   if (json === true) {
     printJson({ ...traced.result, folder, nearbyPlans: tried });

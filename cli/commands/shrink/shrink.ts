@@ -6,12 +6,10 @@ import { failureKey } from '../../../framework/definitions/judge/failure-key.ts'
 import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import { exitCodeOf, ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import {
-  ownFolder,
   prepareFolder,
   runFolder,
   SHRUNK,
   writeOriginalPlan,
-  writeRun,
 } from '../../../framework/report/store/node-output-folder.ts';
 import { counted, runLine } from '../../../framework/report/text/run.ts';
 import { shrunkBlock } from '../../../framework/report/text/shrink.ts';
@@ -74,10 +72,9 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     const isShrunk = isSmaller(smallest.after, smallest.before);
     const shrunk = isShrunk ? smallest : { ...smallest, plan, after: smallest.before };
     // A fresh worker shows whether the failure depends on earlier runs.
-    const from = { plan: shrunk.plan, file: join(ownFolder(target, plan), 'plan.json') };
-    const job = { from, isTraced: true, omitsLoop: true };
-    const report = await Runs.runOnce(found.scenario, found.choices, job);
-    const folder = writeRun(target, report);
+    const job = { from: { plan: shrunk.plan }, isTraced: true, omitsLoop: true };
+    const fresh = await Runs.runOnce(found.scenario, found.choices, job);
+    const { report, folder } = runs.saveDerived(target, fresh);
     if (folder !== undefined) writeOriginalPlan(folder, plan);
     if (failureKey(report.result) !== failureKey(first.result))
       return printNondeterminism(shrunk, report.result);

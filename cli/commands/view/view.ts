@@ -6,6 +6,7 @@ import { spelled, titleOf, warningLines } from '../../../framework/report/text/r
 import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { checkWritableFolder, writeFile } from '../../../framework/common/node-write-file.ts';
 import {
+  freeFolder,
   ownFolder,
   OUTPUT,
   runFolder,
@@ -371,8 +372,8 @@ function driftedPage(
 function defaultOut({ report, hasOriginal }: ViewedRun, file: string | undefined): string {
   const { result, plan } = report;
   const name = basename(file ?? 'plan.json', '.json');
-  const folder =
-    file === undefined ? ownFolder(runFolder(result.scenario, result.seed), plan) : dirname(file);
+  const usual = ownFolder(runFolder(result.scenario, result.seed), plan);
+  const folder = file === undefined ? freeFolder(usual, result) : dirname(file);
   if (file !== undefined && !existsSync(join(folder, 'result.json'))) return pageNamed(name);
   // The page of one version of a run must not replace the page that has both.
   const hasVersions = [SHRUNK, UNSHRUNK].some((one) => existsSync(join(folder, one)));

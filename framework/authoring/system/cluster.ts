@@ -27,7 +27,6 @@ export interface ResolvedSystem
   extends
     SystemModel<Phases, Layers, unknown, SystemEvent>,
     ClientSide<Phases, Layers, unknown, SystemEvent, unknown, unknown> {
-  readonly isBuiltIn?: boolean | undefined;
   readonly layers: Layers;
   readonly contract: Readonly<Record<string, readonly string[]>>;
   observer?(t: Tester<Phases, Layers>): unknown;

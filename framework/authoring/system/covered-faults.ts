@@ -4,20 +4,21 @@ import { faultFamilies, type FaultFamily } from '../../definitions/define/cluste
 import type { Tester } from '../../definitions/define/tester.ts';
 import type { ResolvedSystem } from './cluster.ts';
 import { brokenDeclarations } from './declared-assumptions.ts';
+import { runsReference } from '../../definitions/define/fleet.ts';
 
 /** @throws PlanError if the system or the code under test declares an unknown family */
 export function coveredFamilies(
-  { cluster, isBuiltIn }: ResolvedSystem,
+  { cluster, layers: own }: ResolvedSystem,
   t: Tester<unknown, object>,
 ): FaultFamily[] {
-  const { plan, hasReplacedLayers, hasKnownCode } = t;
-  // A user's scenario that extends a built-in one can have the user's code as its own layers.
-  const isSolution = hasKnownCode !== true && (hasReplacedLayers === true || isBuiltIn === true);
-  // The handouts of the built-in systems promise none of the families.
-  const ofBuiltIn = isSolution ? [] : (cluster?.covers ?? faultFamilies);
+  const { plan, hasReplacedLayers, hasKnownBug } = t;
+  // A scenario that extends the system can have a solution as its own layers.
+  const isOtherCode = hasReplacedLayers === true || !runsReference(t, own, Object.keys(own));
+  const isSolution = hasKnownBug !== true && isOtherCode;
   const layers = Object.entries(isSolution ? t.declaredLayers() : {}) as [string, unknown][];
   const declared = [
-    ...(isBuiltIn === true ? ofBuiltIn : familiesOf('cluster', cluster)),
+    ...familiesOf('cluster', cluster),
+    ...(isSolution ? [] : (cluster?.referenceCovers ?? [])),
     ...layers.flatMap(([name, layer]) => familiesOf(name, layer)),
   ];
   const withoutClocks = { ...plan, faults: plan.faults.filter(({ kind }) => kind !== 'clock') };

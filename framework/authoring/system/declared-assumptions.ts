@@ -11,10 +11,9 @@ import { chosenSaveMs } from '../../definitions/define/environment.ts';
 export function brokenDeclarations(
   plan: Plan,
   cluster: Pick<SystemTopology<Phases, unknown>, 'assumes' | 'delayLimits' | 'protects'> = {},
-  isBuiltIn: boolean = false,
 ): BrokenAssumption[] {
-  const scopeOf = (key: string, usual: AssumptionScope): AssumptionScope | undefined =>
-    cluster.protects?.[key] ?? (isBuiltIn ? usual : undefined);
+  const scopeOf = (key: string, usual: AssumptionScope): AssumptionScope =>
+    cluster.protects?.[key] ?? usual;
   const params = plan.params as unknown as Phases;
   const faults = chosenFaults(plan);
   // A server usually saves a request before it replies.

@@ -26,7 +26,6 @@ export function declaredCluster(
     );
   return {
     servers: (params) => Object.values(nodesByRole(params)).flat(),
-    ...(system.isBuiltIn === true && { trustedDisks: {} }),
     ...(system.cluster ?? { size: guessedSize(fields) }),
     fixedRoles: (params) => ({ ...nodesByRole(params), ...system.cluster?.fixedRoles?.(params) }),
     roles: Object.fromEntries(

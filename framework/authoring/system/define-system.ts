@@ -250,6 +250,8 @@ function buildScenario(
   const grading: Grading = { isGraded: layers === undefined && !isMeasured };
   return defineScenario<z.ZodObject, Layers, Cluster>({
     ...grading,
+    autoFaults: false,
+    hasCourseDefaults: true,
     ...(fields as object),
     checks: checks.map(unlessEventsAreOff),
     name: spec.name,
@@ -302,11 +304,11 @@ function drawPlan(
   if (isWidened) drawn = widenPlan(system, stream, params, drawn);
   if (followsFaults(system, spec)) drawn = withLoad(stream, params, turn, drawn);
   const { awkwardInputs } = params;
-  const isDue = system.hasAdverseLoad === true && (turn + 1) % PLANS_PER_ADVERSE_PLAN === 0;
+  const isDue = system.hasAdverseLoad !== false && (turn + 1) % PLANS_PER_ADVERSE_PLAN === 0;
   if (!(isDue || awkwardInputs === true) || !canBeAdverse(spec)) return drawn;
   const own: DrawStream = (name) => stream(`adverse/${name}`);
   drawn = withAdverseLoad(own, system.workload, targetsOf(system, own, params), drawn);
-  if ((awkwardInputs ?? system.isBuiltIn) !== true || drawn.clients === undefined) return drawn;
+  if (awkwardInputs === false || drawn.clients === undefined) return drawn;
   const inputs = system.workload.inputs?.(params) ?? { names: [] };
   return { ...drawn, clients: [...drawn.clients, drawReplacements(own('inputs'), inputs)] };
 }

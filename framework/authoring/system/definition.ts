@@ -196,9 +196,11 @@ export interface SystemTopology<P, O> extends Partial<
    * The further faults under which an experiment demands progress. `clocks` leaves out those that
    * break one of `assumes`. With `pauses` or `one-way cuts`, a client must also leave a server that
    * is cut off. A solution adds to the list with a property `covers` of one of its exports.
-   * Default: none. In a built-in system, the default is all, but only for the reference.
+   * Default: none.
    */
   readonly covers?: readonly FaultFamily[] | undefined;
+  /** Like `covers`, but only for the system's own code and its known bugs. Default: none. */
+  readonly referenceCovers?: readonly FaultFamily[] | undefined;
   /**
    * Returns the longest round trip that each of the protocol's timeouts allows, in ms. A key is the
    * timeout's parameter, or a phrase if it has none. The result of an experiment names the limits
@@ -213,7 +215,7 @@ export interface SystemTopology<P, O> extends Partial<
   /**
    * The checks that depend on each assumption, by its key in `delayLimits` or `assumes`, such as
    * `{ leaseMs: { progress: true } }`. A broken assumption excuses only their failures. Default:
-   * all checks. In a built-in system, `delayLimits` protect progress, and `assumes` safety.
+   * `delayLimits` protect progress, and `assumes` safety.
    */
   readonly protects?: Readonly<Record<string, AssumptionScope>> | undefined;
   /**
@@ -224,7 +226,7 @@ export interface SystemTopology<P, O> extends Partial<
   hasLostState?(cluster: Cluster<O>): boolean;
   /**
    * The disks on which the protocol relies. The result of an experiment that wipes or damages one
-   * of them says so. Default: all disks of a built-in system, and none of another.
+   * of them says so. `{}` means all disks. Default: none.
    */
   readonly trustedDisks?: TrustedDisks | undefined;
 }
@@ -267,13 +269,13 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
   /**
    * True to make the clients adverse in every fifth seed of the standard scenarios. They then
    * repeat values and names (see {@link Workload.repeat}), and their requests arrive at the moment
-   * when a server restarts. Default: false.
+   * when a server restarts. The system's own code also gets keys such as `__proto__`.
+   * Default: true.
    */
   readonly hasAdverseLoad?: boolean | undefined;
   /**
    * True to add the standard scenario `dense-faults`, which is not graded. It is most effective
-   * with `clientsRestart`, `loadFollowsFaults` and a selector for each leader. Default: false,
-   * except for Faultlab's own systems.
+   * with `clientsRestart`, `loadFollowsFaults` and a selector for each leader. Default: true.
    */
   readonly hasDenseFaults?: boolean | undefined;
   /**
@@ -297,8 +299,18 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
   /** Adapts the parameters and the clients to an experiment. Default: they stay as they are. */
   readonly experiment?: Pick<
     ExperimentSupport<P>,
-    'paramsFor' | 'adaptClient' | 'counters' | 'rate' | 'maxDefaultOperations' | 'maxFaultRounds'
-  >;
+    | 'paramsFor'
+    | 'adaptClient'
+    | 'counters'
+    | 'rate'
+    | 'maxDefaultOperations'
+    | 'maxFaultRounds'
+    | 'startsOnTime'
+    | 'isBenchmarked'
+  > & {
+    /** True if all scenarios but `chaos` refuse options such as `--crash`. Default: false. */
+    readonly isOnlyForChaos?: boolean | undefined;
+  };
   /** The default profiles. Default: the `lan` network, with perfect disks and clocks. */
   readonly world?: Partial<Omit<Decisions, 'clients' | 'faults'>>;
   /**

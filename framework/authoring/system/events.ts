@@ -4,11 +4,12 @@
  * fields, so they work for any implementation of a contract.
  */
 import { z } from 'zod';
-import type { Env, Problem } from '../../../sim/index.ts';
+import type { Env, Outcome, Problem } from '../../../sim/index.ts';
 import type { Tester } from '../../definitions/define/tester.ts';
 import { subjectOfRecords } from '../../definitions/judge/subject.ts';
 import { withoutValues } from '../../definitions/define/verdict.ts';
 import { turningOff } from '../../definitions/define/check-switches.ts';
+import { problemIn } from '../../../sim/index.ts';
 
 /** The parameters that turn off some checks. Every system has them. */
 export const checkFields: Record<'checkEvents' | 'essentialOnly', z.ZodOptional<z.ZodBoolean>> = {
@@ -51,8 +52,8 @@ export interface EventSource {
   readonly incarnation: number;
 }
 
-/** Checks one event. Returns a description of the violation, or undefined if there is none. */
-export type EventCheck<Event> = (event: Event, source: EventSource) => Problem | undefined;
+/** Checks one event. Returns true or nothing if it is fine, and else false or a description. */
+export type EventCheck<Event> = (event: Event, source: EventSource) => Outcome;
 
 /** A safety property of the events that nodes report. */
 export interface EventInvariant<Event extends SystemEvent, Observer = unknown, Params = unknown> {
@@ -168,7 +169,7 @@ function checkEvent<Event extends SystemEvent>(
   source: EventSource,
 ): Problem | undefined {
   try {
-    return invariant.check(event, source);
+    return problemIn(invariant.check(event, source));
   } catch (error) {
     if (!invariant.isUntrusted || !(error instanceof TypeError)) throw error;
     invariant.unreadable = `a "${event.type}" event or an earlier one does not match the contract`;

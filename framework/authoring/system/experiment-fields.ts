@@ -16,12 +16,6 @@ import { crashLimitsOf } from './standard-scenarios.ts';
 
 type Spec = SystemScenario<Phases, Layers, unknown>;
 
-/**
- * The values, files and logs of the built-in systems only grow, so each operation and each restart
- * costs more than the previous one.
- */
-const BUILT_IN_LIMITS = { maxDefaultOperations: 3600, maxFaultRounds: 60 } as const;
-
 const FOLLOWING_LOAD = 'faults (clients are idle between the rounds of faults)';
 
 /** @param fields the schemas of the scenario's parameters, by name */
@@ -29,12 +23,14 @@ export function experimentFieldsOf(
   system: ResolvedSystem,
   spec: Spec,
   fields: object,
-): Pick<Scenario, 'experiment' | 'cluster' | 'brokenAssumptions'> {
+): Pick<Scenario, 'experiment' | 'isScripted' | 'cluster' | 'brokenAssumptions'> {
+  const isScripted = system.experiment?.isOnlyForChaos === true && !spec.name.endsWith('chaos');
   return {
-    experiment: experimentSupportOf(system, spec),
+    experiment: isScripted ? undefined : experimentSupportOf(system, spec),
+    isScripted,
     cluster: declaredCluster(system, fields),
     brokenAssumptions: (plan, run) => [
-      ...brokenDeclarations(plan, system.cluster, system.isBuiltIn),
+      ...brokenDeclarations(plan, system.cluster),
       ...(hasLostState(system, run)
         ? brokenBySecondFailure(
             plan.faults,
@@ -50,14 +46,11 @@ function hasLostState(system: ResolvedSystem, run: RunState | undefined): boolea
   return cluster !== undefined && system.cluster?.hasLostState?.(cluster) === true;
 }
 
-/** Of a built-in system's scenarios, only those of random faults accept an experiment's faults. */
 function experimentSupportOf(
   system: ResolvedSystem,
   { name, clientSide, plan }: Spec,
-): ExperimentSupport<Phases> | undefined {
-  if (system.isBuiltIn === true && !name.endsWith('chaos')) return undefined;
+): ExperimentSupport<Phases> {
   return {
-    ...(system.isBuiltIn === true && BUILT_IN_LIMITS),
     ...system.experiment,
     adaptClient(drawn, timeMs, params, random) {
       const client =
@@ -74,7 +67,8 @@ function experimentSupportOf(
     }),
     // A scenario's own workload may also use `thinkMs` within an operation.
     startsOnTime:
-      (system.isBuiltIn === true && (clientSide === undefined || name.endsWith('/chaos'))) ||
+      (system.experiment?.startsOnTime === true &&
+        (clientSide === undefined || name.endsWith('/chaos'))) ||
       (system.loadFollowsFaults === true && name.endsWith('/chaos')),
     world(params) {
       // A user's scenario keeps the profiles that it has chosen.

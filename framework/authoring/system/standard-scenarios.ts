@@ -155,7 +155,7 @@ export const standardScenarios: Readonly<Record<StandardScenarioName, StandardSc
   },
   'dense-faults': {
     description: 'a few operations span crashes of clients and servers, and very late duplicates',
-    suits: (system) => (system.hasDenseFaults ?? system.isBuiltIn) === true,
+    suits: (system) => system.hasDenseFaults !== false,
     extends: 'chaos',
     isGraded: false,
     atLeast: { operations: 1, 'under faults': 1 },

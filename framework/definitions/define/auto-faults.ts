@@ -110,8 +110,6 @@ export interface UntriedFaults {
   readonly immunePeers?: readonly string[] | undefined;
   /** True if other nodes exchange messages after the world has healed. */
   readonly hasMessagesAfterHeal?: boolean | undefined;
-  /** True if there is no search by default, because the scenario's script checks its own faults. */
-  readonly isScripted?: boolean | undefined;
 }
 
 /** A node that a plan's faults can name. */

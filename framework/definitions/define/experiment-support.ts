@@ -15,12 +15,17 @@ export function labWorld(): Pick<Plan, 'disk' | 'clocks' | 'hardware'> {
 }
 
 /**
- * Tells an experiment how to apply options such as `--time` and `--crash` to a scenario. A built-in
- * scenario accepts faults and a load only if it has this, because a script relies on its own.
+ * Tells an experiment how to apply options such as `--time` and `--crash` to a scenario. The
+ * named faults then replace the scenario's own, to which they would otherwise add.
  */
 export interface ExperimentSupport<P = unknown> {
   /** True if a client waits for each operation's `atMs`. Otherwise `thinkMs` sets the rate. */
   readonly startsOnTime?: boolean | undefined;
+  /**
+   * True if correct code is known to recover on the scenario's own harsh networks with up to three
+   * times its load. An experiment on such a network then does not heal it. Default: false.
+   */
+  readonly isBenchmarked?: boolean | undefined;
   /** The parameter for the number of operations per client. Default: `operations`. */
   readonly operationsParam?: string | undefined;
   /** The default of `--rate`. Default: about the rate of the scenario's own workload. */

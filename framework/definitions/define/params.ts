@@ -11,7 +11,6 @@ export type ParamsSchema = z.ZodObject<z.ZodRawShape>;
 interface Parameterized {
   readonly name: string;
   readonly params: ParamsSchema;
-  readonly isBuiltIn?: boolean | undefined;
 }
 
 /** Thrown if parameters do not match a scenario's schema. The message lists the valid names. */
@@ -61,7 +60,6 @@ export function storedParams(
   given: JsonObject,
   parsed: JsonObject = parseParams(scenario, given),
 ): JsonObject {
-  if (scenario.isBuiltIn === true) return parsed;
   const isStable = (some: JsonObject): boolean => {
     if (unstorableIn(some) !== undefined) return false;
     try {

@@ -26,6 +26,17 @@ export interface CourseFields {
    */
   readonly once?: boolean | undefined;
   /**
+   * True if the checks hold only under the scenario's own faults and load. It then refuses options
+   * such as `--crash` and `--time`. Default: false.
+   */
+  readonly isScripted?: boolean | undefined;
+  /**
+   * True for the milder defaults of the course's tester: a crash loses no write, a restart cancels
+   * the requests on their way, clients stay down, `t.call` does not wait for a node that is
+   * starting, and a search spares the nodes that are added after `setup`. Default: false.
+   */
+  readonly hasCourseDefaults?: boolean | undefined;
+  /**
    * True if the scenario and its checks are part of Faultlab. An error in them then makes the run
    * `unknown`, with exit code 70. {@link defineScenario} clears it, because a user may add checks.
    */

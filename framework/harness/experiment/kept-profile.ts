@@ -26,7 +26,7 @@ export function isAsHarshAs(profile: string, others: readonly string[]): boolean
 
 /**
  * Returns true if the reference implementation is known to recover on the scenario's own networks
- * with these settings. Nothing is known about a user's scenario.
+ * with these settings.
  * @param given the parameters that the user has set by name
  */
 export function isProvenLoad(
@@ -34,7 +34,7 @@ export function isProvenLoad(
   experiment: Experiment | undefined,
   given: JsonObject,
 ): boolean {
-  if (scenario.isBuiltIn !== true) return false;
+  if (scenario.experiment?.isBenchmarked !== true) return false;
   const defaults = parseParams(scenario, {});
   const isNearDefault = ([name, value]: readonly [string, unknown]): boolean => {
     const usual = defaults[name];

@@ -60,7 +60,7 @@ export function topologyOf(
   nodes: readonly PlannedNode[],
   world: Pick<World, 'machine'>,
 ): Topology {
-  const { cluster, selectors, isBuiltIn = false, job } = scenario;
+  const { cluster, selectors, hasCourseDefaults = false, job } = scenario;
   const { params } = plan;
   const entries = new Set(plan.clients.map(({ id }) => id));
   const idsOf = (isMeant: (node: PlannedNode) => boolean): string[] =>
@@ -76,7 +76,7 @@ export function topologyOf(
   const byDisk = Map.groupBy(nodes, ({ id }) => world.machine(id).disk);
   const absentRoles = new Map(Object.entries(cluster?.absentRoles?.(params) ?? {}));
   const limits = scenario.crashLimits?.(params);
-  const clientsRestart = limits?.clientsRestart ?? !isBuiltIn;
+  const clientsRestart = limits?.clientsRestart ?? !hasCourseDefaults;
   return {
     servers,
     others: idsOf(({ id }) => !servers.includes(id) && !clients.includes(id)),

@@ -4,7 +4,7 @@ import type { AutoFaults, PlannedNode } from '../../definitions/define/auto-faul
 import { ours, type Implementation } from '../../definitions/define/implementation.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
 import { isPremise, type Premises } from '../../definitions/define/premises.ts';
-import { isUsersScenario, type Scenario } from '../../definitions/define/scenario.ts';
+import type { Scenario } from '../../definitions/define/scenario.ts';
 import type { FaultLimits } from '../../definitions/define/tolerance.ts';
 import { plannedPremises } from './planned-premises.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
@@ -72,9 +72,9 @@ function labLimits({ lab, isCrashFree }: Scenario): AutoFaults {
   };
 }
 
-/** Returns the nodes that a user's scenario has added after `setup`. */
+/** Returns the nodes that a scenario has added after `setup`. */
 function lateNodesOf(scenario: Scenario, tester: ScenarioTester): PlannedNode[] {
-  if (!isUsersScenario(scenario)) return [];
+  if (scenario.hasCourseDefaults === true) return [];
   const planned = new Set(tester.plannedNodes.map(({ id }) => id));
   const clients = new Set(tester.programs.map(({ id }) => id));
   const late = tester.world.targets().filter((id) => !planned.has(id));

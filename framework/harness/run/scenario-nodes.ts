@@ -27,7 +27,7 @@ const IDLE_HOST: Host & HostPorts = {
 /** Sets up a plan's cluster with the reference implementation, and returns its nodes. */
 export function plannedTopology(scenario: Scenario, whole: Plan): Topology {
   // The operations of a timed load create no nodes, and are slow to validate.
-  const isLoad = scenario.isBuiltIn === true && scenario.experiment?.startsOnTime === true;
+  const isLoad = scenario.experiment?.startsOnTime === true;
   const clients = whole.clients.map((one) =>
     isLoad && isTimedClient(one) ? { ...one, intents: one.intents.slice(0, 1) } : one,
   );

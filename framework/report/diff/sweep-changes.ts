@@ -3,6 +3,7 @@ import { identityOf, isAsExpected, type RunResult } from '../../definitions/judg
 import { wrap } from '../text/run.ts';
 import { failureTitle } from '../failed-check.ts';
 import { counted } from '../text/words.ts';
+import { sweptSeed } from '../../definitions/define/run-seed.ts';
 
 /** A seed whose result differs between two sweeps. */
 export interface ChangedSeed {
@@ -30,11 +31,11 @@ export function sweepChanges(
   before: Iterable<RunResult>,
   after: Iterable<RunResult>,
 ): SweepChanges {
-  const old = new Map([...before].map((result) => [result.seed, result]));
+  const old = new Map([...before].map((result) => [sweptSeed(result), result]));
   const [ends, ways]: [ChangedSeed[], ChangedSeed[]] = [[], []];
   let [same, onlyAfter] = [0, 0];
   for (const result of after) {
-    const { seed } = result;
+    const seed = sweptSeed(result);
     const was = old.get(seed);
     old.delete(seed);
     if (was === undefined) onlyAfter++;

@@ -5,6 +5,7 @@ import {
   existsSync,
   linkSync,
   lstatSync,
+  readFileSync,
   renameSync,
   rmSync,
   statSync,
@@ -27,6 +28,7 @@ import type { JobReport } from '../../harness/job/job.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
 import { planText, withTags } from '../../definitions/define/stored-values.ts';
 import { withFaultsPath } from '../../loader/load/node-code-paths.ts';
+import { identityOf, isAsExpected, type RunResult } from '../../definitions/judge/result.ts';
 
 /** The folder for results, relative to the working directory. */
 export const OUTPUT = '.faultlab';
@@ -55,6 +57,7 @@ const MAX_COPIED_BYTES = 2 ** 18;
 export function runFolder(scenario: string, seed: string, root: string = OUTPUT): string {
   const name = encodeURIComponent(seed.replace(/\p{Surrogate}/gu, '\uFFFD'))
     .replace(/^\.+$/, (dots) => '%2E'.repeat(dots.length))
+    .replaceAll('%2B', '+')
     // Avoid a clash with the sweep files in the same folder.
     .replace(/\.jsonl$/, '%2Ejsonl');
   // Forward slashes work on Windows too, and need no quotes in a printed command.
@@ -75,7 +78,8 @@ export function prepareFolder(folder: string): void {
 /**
  * Saves a run as `result.json`, `plan.json` and `history.jsonl`, plus `trace.ndjson` and
  * `metrics.json` if they were recorded. Points the `latest` link in the root to the run. An
- * experiment is saved in {@link ownFolder}, and `target` also has the newest one.
+ * experiment is saved in {@link ownFolder}, and `target` also has the newest one. A saved failure
+ * stays; see {@link freeFolder}.
  * @param maxTraceMb a larger trace is left out, which is noted on stderr and in `result.json`
  * @returns the folder, or undefined if the run has no plan or could not be saved
  */
@@ -87,12 +91,39 @@ export function writeRun(
 ): string | undefined {
   const { plan } = report;
   if (plan === undefined) return undefined;
-  const folder = ownFolder(target, plan);
+  const folder = freeFolder(ownFolder(target, plan), report.result);
   if (!fillRunFolder(folder, () => writeRunFiles(folder, located(plan), report, maxTraceMb), root))
     return undefined;
   copyToSharedFolder(folder, ['result.json', 'plan.json', 'history.jsonl', TRACE, METRICS, SHRUNK]);
   pointTo(folder, root);
   return folder;
+}
+
+/** Returns a run's folder: `1=HASH` or `1=pass` if the usual one holds another failure. */
+export function freeFolder(usual: string, result: RunResult): string {
+  const saved = savedFailureIn(usual);
+  if (saved === undefined || identityOf(saved) === identityOf(result)) return usual;
+  return `${usual}=${isAsExpected(result) ? 'pass' : planHash(identityOf(result)).slice(0, 8)}`;
+}
+
+function savedFailureIn(folder: string): RunResult | undefined {
+  try {
+    const saved = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8')) as RunResult;
+    return isAsExpected(saved) ? undefined : saved;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Saves a run that only its plan repeats, and returns it with the command that does so. */
+export function writeDerivedRun(
+  target: string,
+  run: JobReport,
+  reproOf: (file: string) => string,
+): { readonly report: JobReport; readonly folder: string | undefined } {
+  const file = `${freeFolder(ownFolder(target, run.plan), run.result)}/plan.json`;
+  const report = { ...run, result: { ...run.result, repro: reproOf(file) } };
+  return { report, folder: writeRun(target, report) };
 }
 
 /** Appends a hash of an experiment's settings and code to a run's folder, as in `1@5d41402a`. */
@@ -105,7 +136,9 @@ export function ownFolder(folder: string, plan: Plan | undefined): string {
 /** Puts files of an experiment into the folder without a hash, and removes those that it lacks. */
 function copyToSharedFolder(folder: string, names: readonly string[]): void {
   const shared = folder.replace(/@[\da-f]{8}$/, '');
-  if (shared === folder) return;
+  const saved = shared === folder ? undefined : savedFailureIn(shared);
+  // The failure of an experiment is only a copy here.
+  if (shared === folder || (saved !== undefined && saved.experiment === undefined)) return;
   trySaving(shared, () => {
     prepareFolder(shared);
     for (const name of names) {

@@ -73,8 +73,6 @@ export function untriedText(
   unreached: readonly string[] = [],
 ): string | undefined {
   const { off, sparedClients = [], immunePeers = [] } = untried;
-  if (untried.isScripted === true)
-    return 'faults not tried: any but those that the scenario injects; to add more, set autoFaults';
   const names = [
     sparedClients.length > 0 && `crashes of clients (${someOf(sparedClients)})`,
     ...off.map((kind) => (kind in MEANINGS ? `${kind} (${MEANINGS[kind]})` : kind)),

@@ -188,8 +188,9 @@ function saveFailure(
 ): FailureKind {
   const { seed } = kind.smallest;
   // Several solutions of a class can fail the same scenario, so each has its own folder.
-  const folder = runFolder(runs.info.name, seed + suffixOf(kind.test.set), keptFolder(job.name));
-  if (writeRun(folder, report) === undefined) return kind;
+  const target = runFolder(runs.info.name, seed + suffixOf(kind.test.set), keptFolder(job.name));
+  const folder = writeRun(target, report);
+  if (folder === undefined) return kind;
   const { length } = report.plan!.faults;
   return { ...kind, ...savedRun(folder, report.result), faults: [length, length] };
 }

@@ -14,6 +14,7 @@ import { failedRun, type TestInvocation } from '../go/failure-report.ts';
 import type { Grade, GradeRow } from '../grade-rows.ts';
 import { readFailures, writeFailures, type StoredFailure } from './stored-failures.ts';
 import type { GradeJob } from './job.ts';
+import { sweptSeed } from '../../../framework/definitions/define/run-seed.ts';
 
 /** Returns one stored failure per test, among those that a grade can repeat. */
 export function storedFailures(solution: string): readonly StoredFailure[] {
@@ -42,7 +43,8 @@ export function storeFailures(
   const kept = readFailures(grade.file).filter((failure) => !isSettled(failure));
   const failures = rows.flatMap((row): StoredFailure[] => {
     const { test: name, isOfficial, ran } = row;
-    const [seed] = (row.stricter ?? row).failed;
+    // After an edit, only the whole search of a seed shows whether its failure is gone.
+    const [seed] = (row.stricter ?? row).failed.map((one) => sweptSeed({ seed: one }));
     if (seed !== undefined) return [{ name, seed }];
     // Also store an official test that did not run, so that `--only-failed` runs it.
     const isUnrun = isQuick && isOfficial && ran === 0;

@@ -2,12 +2,12 @@
 import type { AutoFaults } from '../../../definitions/define/auto-faults.ts';
 import type { Scenario } from '../../../definitions/define/scenario.ts';
 
-/** The default profile of a user's own scenario. */
+/** The default profile of a scenario. */
 export const DEFAULT_DISK = 'lossy';
 
-/** Returns true for a user's own scenario, unless it says that no unsynced write is lost. */
-export function losesWrites({ isBuiltIn, lab, contract, autoFaults = {} }: Scenario): boolean {
-  return (isBuiltIn ?? lab ?? contract) === undefined && !keepsWrites(autoFaults);
+/** Returns true unless a scenario says that no unsynced write is lost. */
+export function losesWrites({ hasCourseDefaults, autoFaults }: Scenario): boolean {
+  return hasCourseDefaults !== true && !keepsWrites({ ...autoFaults });
 }
 
 /** Returns true if the settings of a search turn lost writes off, or make it choose the disks. */

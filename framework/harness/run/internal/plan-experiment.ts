@@ -2,11 +2,7 @@
 import { PlanError, profileByName, withinBudget, type FaultAction } from '../../../../sim/index.ts';
 import { profileWith } from '../../../../sim/network/profile.ts';
 import type { JsonObject, Plan } from '../../../definitions/define/plan.ts';
-import {
-  isUsersScenario,
-  type DrawStream,
-  type Scenario,
-} from '../../../definitions/define/scenario.ts';
+import { type DrawStream, type Scenario } from '../../../definitions/define/scenario.ts';
 import {
   busyInRounds,
   healingMs,
@@ -61,8 +57,8 @@ function timedPlan(scenario: Scenario, experiment: Experiment, inputs: Inputs): 
   const { given: params, listed, stream, draw } = inputs;
   const load = loadOf(scenario, experiment, params, listed);
   const hasNamedFaults = (experiment.faults[0] ?? experiment.changes ?? listed) !== undefined;
-  // The checks of a user's scenario may rely on its own faults, so the named ones add to those.
-  const replacesFaults = hasNamedFaults && !isUsersScenario(scenario);
+  // Without `experiment`, the checks may rely on the scenario's faults, so named ones add to those.
+  const replacesFaults = hasNamedFaults && scenario.experiment !== undefined;
   // The turns of a scenario would give some seeds another kind of load.
   const drawn = draw(load?.params ?? params, stream, replacesFaults ? 0 : undefined);
   const loaded = load ? loadedClients(scenario, drawn, load, stream) : drawn.clients;
@@ -122,7 +118,7 @@ function reconfigured(
 
 function rejectScripted(scenario: Scenario, experiment: Experiment): void {
   const { prefix, faults, changes, timeMs, rate } = experiment;
-  if (scenario.isBuiltIn !== true || scenario.experiment !== undefined) return;
+  if (scenario.isScripted !== true) return;
   const other = timeMs === undefined ? (rate === undefined ? 'maxWait' : 'rate') : 'time';
   const setting = (faults[0] ?? changes?.[0])?.kind ?? other;
   throw new PlanError(
@@ -207,9 +203,10 @@ function withNamedFaults(
   const delays = [...listed, ...faults].filter((one) => one.kind === 'delay');
   const delayMs = Math.max(0, ...delays.map(({ extraMs }) => extraMs[1]));
   // A server's planned misbehavior, and a clerk that gives up, are faults that were not named.
-  const clients = isUsersScenario(scenario)
-    ? plan.clients
-    : plan.clients.filter(({ id }) => !topology.servers.includes(id)).map(withoutGivingUp);
+  const clients =
+    scenario.experiment === undefined
+      ? plan.clients
+      : plan.clients.filter(({ id }) => !topology.servers.includes(id)).map(withoutGivingUp);
   return {
     ...plan,
     network: networkUnder(experiment, plan, delayMs),
