@@ -1,6 +1,7 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { versionedKvModel } from '../../../../porcupine-ts/index.ts';
+import type { Check } from '../../../definitions/define/check.ts';
 import { rulesField } from '../../../definitions/define/params.ts';
 import { defineScenario } from '../../../definitions/define/scenario.ts';
 import { failureKey } from '../../../definitions/judge/failure-key.ts';
@@ -8,6 +9,7 @@ import { linearizable } from '../../../definitions/judge/linearizable.ts';
 import { makePlan } from '../make-plan.ts';
 import { nodeHost } from '../node-host.ts';
 import { runPlan, type Run } from '../run-plan.ts';
+import type { WantedFailure } from './run-types.ts';
 
 /** A scenario in which one client reads 100 times. After ten reads it sees unwritten values. */
 const reads = defineScenario({
@@ -28,21 +30,31 @@ const reads = defineScenario({
 });
 const FOREIGN = { err: 'OK', value: 'never written', version: 1 };
 
-const run = (stopsAt?: string): Promise<Run> =>
-  runPlan(reads, makePlan(reads, '1'), { host: nodeHost(), stopsAt });
+const run = (stopsAt?: WantedFailure, scenario = reads): Promise<Run> =>
+  runPlan(scenario, makePlan(scenario, '1'), { host: nodeHost(), stopsAt });
 
 test('a run stops early at the wanted violation, and at no other', async () => {
   const whole = await run();
-  const { signature } = whole.result;
-  const short = await run(signature);
+  const { signature, check } = whole.result;
+  const short = await run({ check, key: failureKey(whole.result) });
 
   expect(signature).toMatch(/linearizable/);
   // The run stops early with 12 operations: the eleventh read is the violation, and the twelfth
   // read starts in the event in which the eleventh returns.
   expect([whole.history.length, short.history.length]).toEqual([100, 12]);
   expect(short.result.signature).toBe(signature);
-  expect((await run(failureKey(whole.result))).history).toHaveLength(12);
-  expect((await run('another')).result).toEqual(whole.result);
+  expect((await run({ check, key: 'another' })).result).toEqual(whole.result);
+});
+
+test('only the wanted check watches a run, and every check judges its end', async () => {
+  const watch = vi.fn<NonNullable<Check['watch']>>(reads.checks[0]!.watch);
+  const scenario = { ...reads, checks: [{ ...reads.checks[0]!, watch }] };
+  const { result } = await run({ check: 'an invariant', key: 'another' }, scenario);
+
+  expect(watch).not.toHaveBeenCalled();
+  expect(result.signature).toMatch(/linearizable/);
+  await run({ check: result.check, key: 'another' }, scenario);
+  expect(watch).toHaveBeenCalledOnce();
 });
 
 test("the course's rules turn off a stricter check", async () => {

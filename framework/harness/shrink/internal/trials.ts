@@ -180,7 +180,8 @@ export class Trials {
     const outages = outagesOf(plan, originalRun);
     let maxEvents = Math.min(limit, this.eventLimit(mayGrow));
     let maxMs = this.timeLimitMs();
-    const stopsAt = this.endsEarly ? failureKey(originalRun) : undefined;
+    const wanted = { check: originalRun.check, key: failureKey(originalRun) };
+    const stopsAt = this.endsEarly ? wanted : undefined;
     const { hangMs = Infinity } = this.options;
     const attempt = (): ReturnType<RunPlan> =>
       this.run(plan, { stopsAt, maxEvents: maxEvents + 1, maxMs: Math.min(maxMs, hangMs) });
