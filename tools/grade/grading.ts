@@ -134,7 +134,7 @@ function systemTests(pack: Pack, exported: readonly string[]): GradedTest[] {
   return tests.toSorted((a, b) => parts.indexOf(a.part) - parts.indexOf(b.part));
 }
 
-/** Replaces most of a test's seeds with a search, of which one seed takes about 95 runs. */
+/** Replaces most of a test's seeds with a search, of which one seed takes about 115 runs. */
 function withSearch(test: GradedTest): GradedTest[] {
   const search = {
     name: `${test.name} search`,

@@ -12,7 +12,7 @@ const SETUP_EVENTS = 200;
 const CHEAP_EVENTS = 800;
 
 /** The approximate number of runs in one seed of a search. */
-const RUNS_PER_SEARCH = 95;
+const RUNS_PER_SEARCH = 115;
 
 /** Returns the cost of one seed, in events. It never depends on the machine or the tested code. */
 export function costOf({ scenario, faults }: Pick<GradedTest, 'scenario' | 'faults'>): number {

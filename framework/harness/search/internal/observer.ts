@@ -14,6 +14,8 @@ import { Sites, type AimPoint } from './sites.ts';
 /** A message that was sent in a run. */
 interface SentMessage extends Pick<InterceptedMessage, 'from' | 'to' | 'type'> {
   readonly atUs: number;
+  /** The {@link NodeEffect.kind} of the step that has sent the message. */
+  readonly step: string;
 }
 
 /** One effect of an event on a node: a message, a write to the disk or a change of shown state. */
@@ -164,12 +166,13 @@ export class Observer implements TraceSink {
     }
     const reaction =
       this.sender === undefined ? undefined : { handled: this.eventLabel, sent: type };
-    this.onStep({ kind: `${this.eventLabel}>${type}`, node: from, peer: to, reaction });
+    const step = `${this.eventLabel}>${type}`;
+    this.onStep({ kind: step, node: from, peer: to, reaction });
     if (this.listener !== undefined) return this.listener.onMessage?.(message);
     if (type === 'tcp.syn' && from !== to)
       this.tcpPeers.set(from, (this.tcpPeers.get(from) ?? new Set<string>()).add(to));
     const atUs = this.endUs;
-    if (this.messages.length < MAX_OBSERVED) this.messages.push({ from, to, type, atUs });
+    if (this.messages.length < MAX_OBSERVED) this.messages.push({ from, to, type, atUs, step });
     const { link, n, delayUs, isReply } = message;
     const place = { node: from, peer: to, type, atUs };
     this.sites.add({ kind: 'message', ...place, link, n, delayUs, isReply });
