@@ -10,6 +10,11 @@ import { userModules } from '../../node-catalogue.ts';
 import { type Change, withChanges } from '../../source-changes.ts';
 import { failedCheck } from '../../testing/node-changed-example.ts';
 import { lab4 } from '../pack.ts';
+import { leasedKvServer, leaseRules } from '../bugs/leases.ts';
+import { kvLeaderChanges } from './leader-changes.ts';
+import type { MakeReplicatedKvServer } from '../../../kvsrv/index.ts';
+import type { Peer } from '../../../sim/index.ts';
+import { runScenario } from '../../../tools/testing/run-scenario.ts';
 import { scratchFolder } from '../../../tools/test-support/scratch-folder.ts';
 
 /**
@@ -77,3 +82,37 @@ test.each<[string, Change]>([
 ])('finds the stale read of %s', async (_bug, change) => {
   expect(await failedCheckWith(change)).toBe('the history is linearizable');
 });
+
+/** Wraps a peer, and sends it at most one vote request per term. */
+function askedOnce(peer: Peer): Peer {
+  let askedTerm = -1;
+  return {
+    id: peer.id,
+    call: (...args) => peer.call(...args),
+    request(method, args, done, options) {
+      const { term } = args as { readonly term: number };
+      if (method === 'RequestVote' && term === askedTerm) return;
+      if (method === 'RequestVote') askedTerm = term;
+      peer.request(method, args, done, options);
+    },
+  };
+}
+
+test.each([
+  ['forgets', 0, 'violation'],
+  ['renews', leaseRules.startPromiseMs, 'pass'],
+])(
+  'if no candidate repeats a request, judges a voter that %s its promise when it restarts',
+  async (_, startPromiseMs, verdict) => {
+    const leased = leasedKvServer({ ...leaseRules, startPromiseMs });
+    const makeReplicatedKvServer: MakeReplicatedKvServer = (env, host) =>
+      leased(env, { ...host, peers: host.peers.map(askedOnce) });
+    const verdicts = new Set<string>();
+    for (const seed of [1, 2, 3, 4, 5]) {
+      const run = await runScenario(kvLeaderChanges, seed, { layers: { makeReplicatedKvServer } });
+      verdicts.add(run.result.verdict);
+    }
+
+    expect([...verdicts]).toEqual([verdict]);
+  },
+);

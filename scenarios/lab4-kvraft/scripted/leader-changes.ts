@@ -47,13 +47,20 @@ type Handover = (typeof HANDOVERS)[number];
 
 /**
  * An attack on a lease. `restart` makes the voter forget its promise, and `search` looks for the
- * end of that promise within `maxMs` of the leader's last message.
+ * end of that promise within `maxMs` of the leader's last message. A restart loses the held vote
+ * requests, and a candidate need not repeat them. With `wakes`, the challenger is therefore paused
+ * until the restart, so that its election timer fires just then.
  */
-type Attack = { readonly op: 'restart' } | { readonly op: 'search'; readonly maxMs: number };
+type Attack =
+  | { readonly op: 'restart'; readonly wakes?: boolean }
+  | { readonly op: 'search'; readonly maxMs: number };
 
 function drawAttacks(stream: DrawStream): ClientPlan[] {
   const maxMs = stream('leases').between(CAMPAIGN_MS / 2, CAMPAIGN_MS);
-  const intents: Attack[] = [{ op: 'restart' }, { op: 'search', maxMs }];
+  const intents: Attack[] = [
+    { op: 'restart', wakes: true },
+    { op: 'search', maxMs },
+  ];
   return [{ id: DEPOSITIONS, settings: {}, intents }];
 }
 
@@ -101,7 +108,7 @@ class LeaderChanger {
     // Without a promise, `ambush` has already found any lease.
     if (attacks.length === 0 || (await this.race(0))) return;
     for (const attack of attacks) {
-      if (attack.op === 'restart') await this.race(0, { restartsVoter: true });
+      if (attack.op === 'restart') await this.race(0, { restartsVoter: true, ...attack });
       else await this.searchForVote(attack.maxMs);
     }
   }
@@ -120,7 +127,10 @@ class LeaderChanger {
    * Like `ambush`, but the leader's clock is slow, the followers' clocks are fast, and the voter
    * gets the vote requests `waitMs` after the leader's last message. Returns true if it votes.
    */
-  private async race(waitMs: number, { restartsVoter = false } = {}): Promise<boolean> {
+  private async race(
+    waitMs: number,
+    { restartsVoter = false, wakes = false } = {},
+  ): Promise<boolean> {
     const { faults } = this;
     const { t, replicas } = this.run;
     const roles = await this.prepare();
@@ -133,11 +143,14 @@ class LeaderChanger {
       if (from === old && to === voter) sentMs = t.now();
     }, false);
     const deliver = await this.campaign(roles);
+    const wake = wakes ? faults.begin({ kind: 'pause', node: challenger }) : undefined;
+    if (wakes) await t.sleep(CAMPAIGN_MS);
     untap();
     faults.begin({ kind: 'cut', between: [old, voter] });
     if (restartsVoter) faults.begin({ kind: 'crash', node: voter })();
     await t.sleep(Math.max(1, sentMs + waitMs - t.now()));
     deliver();
+    wake?.();
     const rivals = [challenger, voter].map((id) => replicas.ids.indexOf(id));
     let hasWon = false;
     for (let ms = 0; ms < VOTE_MS && !hasWon; ms += 2)
