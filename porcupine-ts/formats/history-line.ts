@@ -88,6 +88,8 @@ function metadataOf({ number, fields }: JsonLine, id: string | number): HistoryL
   if (undefinedFrom === 'reply' || undefinedFrom === 'client')
     metadata.undefinedFrom = undefinedFrom;
   if (typeof gaveUp === 'number' && gaveUp >= Number(fields['invoked'])) metadata.gaveUp = gaveUp;
+  const { at, error } = Object(fields['notFound']) as Record<string, unknown>;
+  if (typeof at === 'number') metadata.notFound = { at, error: String(error) };
   if (fields['isConcurrent'] === true) metadata.isConcurrent = true;
   if (tags !== undefined) metadata.tags = tags;
   // `invokedUs` and `completedUs` are only displayed. They never affect the order of the operations

@@ -21,6 +21,7 @@ import { fieldsNote, JsonLine, LAYOUT_ADVICE } from './json-fields.ts';
 import { isNestedDeeper, MAX_DEPTH } from './limits.ts';
 import { LineOrder } from './line-order.ts';
 import { type Lines, type NumberedLine, numberedLines } from './lines.ts';
+import { readsMissingKey } from '../reading/empty-results.ts';
 import {
   codeOf,
   failureIn,
@@ -292,8 +293,10 @@ function checkOperation(
   const problem =
     (line.exact ? undefined : timestampProblem(operation)) ?? model.validate?.(input, output);
   if (problem === undefined) return;
-  const hasFailed =
-    problem.startsWith('output') && failureIn(line.fields['output'], {}) !== undefined;
+  const isOfOutput = problem.startsWith('output');
+  // The check decides whether it matters that a read may have found no key.
+  if (isOfOutput && readsMissingKey(model, input, output)) return;
+  const hasFailed = isOfOutput && failureIn(line.fields['output'], {}) !== undefined;
   throw line.error(hasFailed ? `${problem}. The line reports a failure. ${FILE_ADVICE}` : problem);
 }
 

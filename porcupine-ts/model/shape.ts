@@ -109,6 +109,12 @@ export const VALUE_RESULT: NeededResult = { field: 'value', bare: 'written', abs
 /** The result of an operation that reads a whole collection. */
 export const LIST_RESULT: NeededResult = { field: 'values', bare: 'list', absent: [] };
 
+/** Returns the output of a read that finds no key, or undefined for any other operation. */
+export function absentOutput({ result }: OperationShape): object | undefined {
+  if (typeof result !== 'object' || result.absent === undefined) return undefined;
+  return { [result.field]: result.absent };
+}
+
 /** Formats the fields of an operation's output with their types, as in `{"value": a string}`. */
 export function typedForm({ output }: OperationShape): string {
   const fields = Object.entries(output).map(([name, { expected }]) => `"${name}": ${expected}`);

@@ -2,7 +2,7 @@ import { builtInOf } from '../model/built-in.ts';
 import type { AnyModel } from '../model/model.ts';
 import type { OperationShape } from '../model/shape.ts';
 import { ResultReader } from '../reading/result-reader.ts';
-import { noteWrite, WrittenValues } from '../reading/written-values.ts';
+import { canFillKey, noteWrite, WrittenValues } from '../reading/written-values.ts';
 
 /** The number of latest written values that a bare result is compared with. */
 const MAX_WRITTEN = 2048;
@@ -24,15 +24,20 @@ interface DelayedEvent {
 export class EventReader {
   readonly results: ResultReader;
   private readonly written = new WrittenValues(MAX_WRITTEN);
+  private readonly model: AnyModel;
+  /** The keys for which a write has been called. */
+  private readonly filledKeys = new Set<unknown>();
   private readonly needsWrites: boolean;
   private readonly withResults = new Set<OperationShape>();
   private readonly delayed: DelayedEvent[] = [];
 
   constructor(model: AnyModel) {
+    this.model = model;
     this.results = new ResultReader(model, {
       isLenient: false,
       written: () => this.written,
       hasResults: (shape) => this.withResults.has(shape),
+      mayHoldValue: ({ input }) => this.filledKeys.has(model.partitionKey?.(input)),
     });
     this.needsWrites = Object.values(builtInOf(model)?.shapes ?? {}).some(
       ({ result }) =>
@@ -42,6 +47,9 @@ export class EventReader {
 
   called(shape: OperationShape, input: unknown, deliver: () => void): void {
     if (this.needsWrites) noteWrite(this.written, shape, input);
+    const { model } = this;
+    if (builtInOf(model) !== undefined && canFillKey(model, shape, input))
+      this.filledKeys.add(model.partitionKey?.(input));
     this.enqueue(deliver);
   }
 

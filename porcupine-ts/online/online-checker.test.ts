@@ -76,11 +76,13 @@ describe('an online check of a register', () => {
     expect(checker.verdict).toBe('illegal');
   });
 
-  test('has no verdict if a read lacks its result', () => {
+  test('has no verdict if a read after a write lacks its result', () => {
     const checker = new OnlineChecker(registerModel);
+    checker.call(0, 1, { op: 'write', value: 1 });
+    checker.return(0, {});
     checker.call(1, 1, read);
     checker.return(1, undefined);
-    expect(checker.finish()).toMatchObject({ verdict: 'unknown', reason: 'unreadable' });
+    expect(checker.finish()).toMatchObject({ verdict: 'unknown', reason: 'ambiguous' });
   });
 });
 

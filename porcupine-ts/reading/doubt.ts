@@ -5,7 +5,7 @@ import type { Operation } from '../history/operation.ts';
 import type { RecordedOperation } from '../history/recorded.ts';
 import { shown } from '../model/excerpt.ts';
 import type { AnyModel } from '../model/model.ts';
-import type { OperationShape } from '../model/shape.ts';
+import { absentOutput, type OperationShape } from '../model/shape.ts';
 import { describeUnread, type UnreadResult } from './unchecked.ts';
 
 type AnyOperation = Operation<unknown, unknown>;
@@ -34,7 +34,7 @@ export type ReadOperation = AnyOperation & { readonly hasNoEffect?: boolean };
 export type Described = Pick<AnyOperation, 'input' | 'metadata'>;
 
 /** The fields of an operation's metadata that a parser or a run sets for the checker. */
-export interface Evidence extends Pick<RecordedOperation, 'undefinedFrom' | 'gaveUp'> {
+export interface Evidence extends Pick<RecordedOperation, 'undefinedFrom' | 'gaveUp' | 'notFound'> {
   readonly line?: number;
   readonly invokedUs?: number;
   /** The field, in the output or next to it, that reports a failure which the model ignores. */
@@ -59,6 +59,26 @@ export function ambiguityAt(
 ): Doubt['ambiguity'] {
   const { line } = evidenceOf(operation);
   return typeof line === 'number' ? { index, line, message } : { index, message };
+}
+
+/** Returns a doubt about one operation, which `stricter` turns into its other reading. */
+export function doubtAt(
+  index: number,
+  operation: Described,
+  message: string,
+  stricter: Doubt['stricter'],
+): Doubt {
+  return { ambiguity: ambiguityAt(index, operation, message), stricter };
+}
+
+/** Returns the doubt that a read, which counts as pending, has found no key. */
+export function absenceDoubt(
+  shape: OperationShape,
+  index: number,
+  read: Described & Pick<AnyOperation, 'return'>,
+  message: string,
+): Doubt {
+  return doubtAt(index, read, message, { return: read.return, output: absentOutput(shape) });
 }
 
 /** Formats an ambiguity after its line, or else after the index of its operation. */

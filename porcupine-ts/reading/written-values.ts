@@ -1,11 +1,15 @@
+import type { AnyModel } from '../model/model.ts';
 import { objectKey } from '../model/same-value.ts';
-import type { OperationShape } from '../model/shape.ts';
+import { absentOutput, type OperationShape } from '../model/shape.ts';
+import { mayHaveWritten } from './reported-failure.ts';
 
 /** The length of the prefix of a string that must consist of written strings. */
 const MATCHED_LENGTH = 64;
 
 /** The values that a history writes. They tell a bare value from a marker such as "timeout". */
 export class WrittenValues {
+  /** True if an object or an array has been written. */
+  hasObjects = false;
   private readonly capacity: number;
   private recent = new Set<unknown>();
   private older = new Set<unknown>();
@@ -19,6 +23,7 @@ export class WrittenValues {
   add(value: unknown): void {
     if (this.recent.size >= this.capacity) [this.older, this.recent] = [this.recent, new Set()];
     this.recent.add(identityOf(value));
+    this.hasObjects ||= typeof value === 'object' && value !== null;
     if (typeof value === 'string') this.lengths.add(value.length);
   }
 
@@ -45,6 +50,11 @@ export class WrittenValues {
 export function noteWrite(written: WrittenValues, shape: OperationShape, input: unknown): void {
   if ('value' in shape.input) written.add((input as { value: unknown }).value);
   else if ('to' in shape.input) written.add((input as { to: unknown }).to);
+}
+
+/** Returns true if an operation of a built-in model can give its key a value. */
+export function canFillKey(model: AnyModel, shape: OperationShape, input: unknown): boolean {
+  return absentOutput(shape) === undefined && mayHaveWritten(model, input, undefined);
 }
 
 function identityOf(value: unknown): unknown {

@@ -102,7 +102,8 @@ function scenarioOf(check: Check, steps: readonly Step[]): Scenario {
         env.serve({ write: (value) => void (stored = value), read: () => stored });
       });
       t.addClient('client', async (env) => {
-        for (const [input, work] of steps) await t.record(env, input, () => work(env));
+        for (const [input, work] of steps)
+          await t.record(env, input, () => work(env)).catch(() => {});
       });
     },
   });
@@ -232,6 +233,69 @@ describe('the results of one client', () => {
     expectAll({ ...ofLibrary(model, history), ...ofFiles(model, history), ...ofScenario }, verdict);
   });
 
+  describe.each<unknown>([
+    undefined,
+    'NotFound',
+    { found: false },
+    { statusCode: 404 },
+    { code: 'ENOENT' },
+    { ok: false, status: 404 },
+    { ok: false, error: { code: 'NoSuchKey' } },
+  ])('a read that returns %j', (output) => {
+    const nothing: Call = [{ op: 'read' }, output];
+
+    test.each<[string, string, Call[]]>([
+      ['before a write', 'pass', [nothing, write('a'), read('a')]],
+      ['after a delete', 'pass', [write('a'), read('a'), write(null), nothing]],
+      ['after a write', 'unknown', [write('a'), read('a'), nothing]],
+    ])('%s: %s', async (_, verdict, calls) => {
+      const ofScenario = await ofRun(register, calls.map(returning));
+      expectAll({ ...ofLibrary(register, inSequence(...calls)), ...ofScenario }, verdict);
+    });
+  });
+
+  test.each([
+    [new Error('key not found'), 'unknown'],
+    [Object.assign(new Error('failed'), { response: { status: 404 } }), 'unknown'],
+    [Object.assign(new Error('leader not found'), { elapsedMs: 404 }), 'pass'],
+  ])('a read that throws %o passes before a write, and is %s after it', async (error, verdict) => {
+    const throwing: Step = [
+      { op: 'read' },
+      (env) => env.sleep(1).then(() => Promise.reject(error)),
+    ];
+    const others = [write('a'), read('a')].map(returning);
+    expectAll(await ofRun(register, [throwing, ...others]), 'pass');
+    expectAll(await ofRun(register, [...others, throwing]), verdict);
+  });
+
+  test.each([
+    ['before every write', 'pass', 0],
+    ['during a write', 'unknown', 2],
+    ['after a write', 'unknown', 6],
+  ])('a value under another name %s: %s', (_, verdict, call) => {
+    const history = [
+      done(1, 2, 5, ...write('a')),
+      done(2, call, call + 1, { op: 'read' }, { val: 'b' }),
+      done(1, 8, 9, ...read('a')),
+    ];
+    const online = new OnlineChecker(register);
+    const events = history.flatMap(({ clientId, input, output, ...times }, id) => [
+      { at: times.call, send: () => online.call(id, clientId, input) },
+      { at: times.return!, send: () => online.return(id, output) },
+    ]);
+    for (const { send } of events.toSorted((a, b) => a.at - b.at)) send();
+
+    expectAll({ ...ofLibrary(register, history), online: WORDS[online.finish().verdict] }, verdict);
+    expect(checkOperations(register, history).ambiguity?.message).toEqual(
+      verdict === 'pass' ? undefined : expect.stringContaining('expects {"value": ...}. Record'),
+    );
+  });
+
+  test('reads that only may have found nothing check nothing', () => {
+    const history = inSequence([{ op: 'read' }, undefined], write('a'));
+    expect(checkOperations(register, history)).toMatchObject({ verdict: 'ok', isVacuous: true });
+  });
+
   test.each<[string, string, Call[]]>([
     ['a word that is read', 'pass', [write('rejected', 'rejected'), read('rejected')]],
     ['a flag that is lost', 'violation', [write('a'), write(false, false), read('a')]],
@@ -309,7 +373,8 @@ describe('undefined in a run', () => {
   test.each<[string, string, Step[]]>([
     ['a reply before any write', 'pass', [reply, confirmed]],
     ['a reply after a write', 'violation', [unsent, reply]],
-    ["the client's own result", 'unknown', [own]],
+    ["the client's own result before any write", 'pass', [own, confirmed, value]],
+    ["the client's own result after a write", 'unknown', [unsent, own]],
     ['a read without an answer', 'pass', [confirmed, lost, value]],
     [
       'a lost write like an answered one',
@@ -411,6 +476,23 @@ describe('a file', () => {
     expect(checkHistory({ ...request, algorithm: 'auto', limits: () => ({}) }).verdict).toBe(
       verdict,
     );
+  });
+
+  test.each([
+    [200, 200, 'b', 'pass'],
+    [204, '200 OK', 'a', 'violation'],
+    [202, 200, 'a', 'pass'],
+    [503, 200, 'a', 'pass'],
+    [503, 200, 'b', 'pass'],
+    [200, 404, undefined, 'violation'],
+  ])('with the HTTP statuses %j and %j, and a read of %j: %s', (put, get, result, verdict) => {
+    const lines = [
+      { op: 'get', status: 404 },
+      { op: 'put', value: 'a', status: 201 },
+      { op: 'put', value: 'b', status: put },
+      { op: 'get', result, status: get },
+    ].map((one, i) => Object.assign({ client: i, key: 'x', start: 2 * i, end: 2 * i + 1 }, one));
+    expect(ofFile(register, lines)).toBe(verdict);
   });
 
   const foreign = (more: object, value: string): object[] =>

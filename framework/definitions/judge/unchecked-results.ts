@@ -14,7 +14,7 @@ const TIMEOUT_ADVICE = 'If a call has timed out, record NO_ANSWER as its result.
 /** The gap of a test or sweep in which the checker had nothing to check. */
 export const NO_RESULT: string =
   'no completed operation could have contradicted the model; record operations that return a ' +
-  'result, such as reads';
+  'result, such as reads, with null for an absent value';
 
 /** The kinds of finding for which no larger budget would give a verdict. */
 const DOUBTS: ReadonlySet<unknown> = new Set(

@@ -182,15 +182,15 @@ test('the second reading keeps the order of long timestamps', () => {
   expect(['a', 'b', 'c'].map(verdictOf)).toEqual(['unknown', 'ok', 'ok']);
 });
 
-test.each([
-  foreign(put('a'), get('a'), get(undefined, { key: 'other' })),
-  flat(put('a'), get('a'), get(undefined)),
-])('a read without a value is never a pass: %#', (text) => {
-  expect(check(text, models['cas-register'])).toMatchObject({
-    reason: 'unreadable',
-    ambiguity: { line: 3 },
-  });
-});
+test.each([foreign(put('a'), get('a'), get(undefined)), flat(put('a'), get('a'), get(undefined))])(
+  'a read without a value is no pass after a write: %#',
+  (text) => {
+    expect(check(text, models['cas-register'])).toMatchObject({
+      verdict: 'unknown',
+      ambiguity: { line: 3 },
+    });
+  },
+);
 
 test('a guess applies only to the operations of its file that the history still has', () => {
   const late = parsed(flat(put('a'), get('b', { return: NEVER })));

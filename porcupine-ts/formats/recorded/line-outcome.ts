@@ -16,6 +16,7 @@ import {
   outcomeOfFailure,
   outcomeIn,
   outcomeOfPut,
+  outcomeOfStatus,
   outcomeOfWord,
   saysKeyIsMissing,
   SUCCESS_FLAG,
@@ -65,7 +66,7 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   const stated = hasOutcome ? row.fields[outcomeName!] : undefined;
   const others = isLoose ? [nested[outcomeIn(nested)], store?.statusIn(line)] : [];
   const words = [stated, ...others].filter((word) => (word ?? '') !== '');
-  for (const word of words) note(shown(word), meaningOf(word));
+  for (const word of words) note(shown(word), meaningOfStatus(word, meaningOf));
   // The reader refuses a put with an unknown word as its result, unless the line confirms the put.
   if (isPut && !returnsFlag && (found.has('ok') || entries.some(isTrueSuccess)))
     line['success'] = true;
@@ -95,7 +96,7 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
 
   const isExplained = end == null || found.has('absent');
   const unclear = [
-    ...words.filter((word) => meaningOf(word) === undefined).map(shown),
+    ...words.filter((word) => meaningOfStatus(word, meaningOf) === undefined).map(shown),
     ...(isExplained ? [] : falseFlags(file, isLoose && !returnsFlag ? entries : outer, row, line)),
   ];
   if (unclear[0] !== undefined)
@@ -105,6 +106,12 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
     for (const flag of [...flagsFor('absent', entries, file, line), ...omittedFound(file, row)])
       note(flag, 'absent');
   return found.has('absent') ? report('absent') : 'ok';
+}
+
+/** Reads a status as a word, or else as a code of HTTP. A plain put cannot miss its key. */
+function meaningOfStatus(status: unknown, meaningOf: typeof outcomeOfWord): Outcome | undefined {
+  const outcome = meaningOf(status) ?? outcomeOfStatus(status);
+  return outcome === 'absent' && meaningOf === outcomeOfPut ? undefined : outcome;
 }
 
 /** Returns the flags and errors next to a line's result, and those together with its fields. */
@@ -127,7 +134,7 @@ function withError(line: Line, error: unknown): Outcome {
 
 /** An explicit outcome wins over a flag that would make the operation pending, or is a setting. */
 function withoutOverruled(entries: Entry[], word: unknown): Entry[] {
-  if (outcomeOfWord(word) === undefined) return entries;
+  if (outcomeOfStatus(word) === undefined) return entries;
   return entries.filter(([name]) => flagNamed(name)?.outcome !== 'pending');
 }
 

@@ -3,7 +3,7 @@ import { shown } from '../../model/excerpt.ts';
 import { isRecord } from '../../model/shape.ts';
 import { failureIn } from '../../reading/reported-failure.ts';
 import type { Guesses } from './guesses.ts';
-import { flagNamed, flagOf, outcomeOfWord } from '../../reading/outcomes.ts';
+import { flagNamed, flagOf, outcomeOfStatus, outcomeOfWord } from '../../reading/outcomes.ts';
 import type { StoreOperations } from './store-operations.ts';
 import type { Line, Remarks, Row, Survey } from './survey.ts';
 
@@ -47,7 +47,7 @@ export function signsOf(file: GuessedFile, row: Row, line: Line, entries: Entry[
   const isNever = NEVER.has(Number(end));
   const signs = { hasOutcome: outcomeName !== undefined, flags: entries, isNever };
   if (end == null) return signs;
-  const outcome = outcomeName === undefined ? undefined : outcomeOfWord(row.fields[outcomeName]);
+  const outcome = outcomeName === undefined ? undefined : outcomeOfStatus(row.fields[outcomeName]);
   if ((outcome === 'pending' || outcome === 'failed') && store?.hasOwnError(row, line) === true)
     signs.hasOutcome = !guesses.add('outcome', row.line, outcomeName!);
   const doubted = entries.filter(

@@ -18,6 +18,7 @@ import {
   isNothing,
   mayBeResult,
   outcomeIn,
+  outcomeOfStatus,
   outcomeOfWord,
   SUCCESS_FLAG,
   unreadResultProblem,
@@ -163,7 +164,7 @@ export class LineRewriter implements RecordedFile {
     if (this.unread.includes('result') && this.store.isPut(row)) line['result'] = fields['result'];
     const flag = this.flags.find((name) => SUCCESS_FLAG.test(name) && fields[name] != null);
     const isConfirmed =
-      this.isForeign && outcomeOfWord(fields[this.mapping.outcome ?? 'outcome']) === 'ok';
+      this.isForeign && outcomeOfStatus(fields[this.mapping.outcome ?? 'outcome']) === 'ok';
     this.store.readResult(line, {
       isAbsent: outcome === 'absent',
       isLoose,
@@ -279,7 +280,7 @@ export class LineRewriter implements RecordedFile {
     const isPending = end == null || outcome === 'failed' || outcome === 'pending';
     for (const [name, value] of isPending ? [] : own) {
       const isUnknown = flagNamed(name)?.outcome === 'pending' && flagNamed(name)?.value === value;
-      const isFailure = name === this.mapping.outcome && outcomeOfWord(value) !== 'ok';
+      const isFailure = name === this.mapping.outcome && outcomeOfStatus(value) !== 'ok';
       if (!isUnknown && !isFailure && failureIn({ [name]: value }, {}) === undefined) continue;
       this.remarks.add(
         number,

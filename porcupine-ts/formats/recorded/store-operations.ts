@@ -242,6 +242,7 @@ export class StoreOperations {
   readResult(line: Line, context: ResultContext): void {
     const { op, output } = line;
     if (line['return'] == null) return;
+    const isNone = this.isTable && this.isStatus(output) && outcomeOfWord(output) === 'absent';
     if (this.returnsFlag(line)) {
       const isImplied = (output ?? '') === '' && context.isInlineSafe;
       const ok = isImplied ? context.success : flagOf(output);
@@ -254,7 +255,7 @@ export class StoreOperations {
       if (context.isLoose && !isRecord(output)) line['output'] = versionedOutput(line, context);
     } else if (READS.includes(String(op)) && (this.isPlain || this.readsValue(op))) {
       this.readValue(line, context);
-    } else if (op === 'dequeue' && context.isAbsent && !valueIn(output)) {
+    } else if (op === 'dequeue' && (isNone || (context.isAbsent && !valueIn(output)))) {
       line['output'] = { value: null };
     } else if (this.isPlain && context.isAbsent) {
       // A delete of an absent key has succeeded.
