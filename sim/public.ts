@@ -6,13 +6,7 @@
 export { World } from './world.ts';
 export type { RunLimits, Selectors, WorldOptions } from './world-options.ts';
 export type { Host, PromiseCount } from './kernel/host.ts';
-export {
-  LeakError,
-  type Failure,
-  type Outcome,
-  type Problem,
-  type Subject,
-} from './kernel/failure.ts';
+export { LeakError, type Failure, type Problem, type Subject } from './kernel/failure.ts';
 export { NotImplemented } from './kernel/not-implemented.ts';
 export { hashString } from './kernel/digest.ts';
 export type { Monitor } from './kernel/kernel.ts';

@@ -117,6 +117,14 @@ export function subject(what: string, options: SubjectOptions): Subject {
   const warn = (note: string): void => void process.stderr.write(`warning: ${note}\n`);
   const locate = (path: string): string => fromHere(savedPath(path, file));
   rejectPlanOfCopy(plan, file);
+  // A regression holds its own expected failure, so ignore any result.json next to it.
+  const hasResult = expected === undefined && existsSync(resultFile);
+  const recorded = hasResult
+    ? recordingOf(resultFile, plan, planHash(parseJson(text, file)), basename(file) === SHRUNK)
+    : undefined;
+  // The seed no longer gives a plan that the user has edited.
+  const labelled: Plan =
+    hasResult && recorded === undefined ? { ...plan, derivation: 'varied' } : plan;
   const code = codeOfPlan(plan, file, isOtherCode, warn);
   const { scenarioFile, packs, invariants, impl, specimen: bug, isStrict } = code;
   return {
@@ -135,13 +143,9 @@ export function subject(what: string, options: SubjectOptions): Subject {
       scenarioName: plan.scenario,
     },
     isOtherCode,
-    job: { from: { plan: withFaultsPath(plan, locate), file }, isTraced: true },
+    job: { from: { plan: withFaultsPath(labelled, locate), file }, isTraced: true },
     file,
-    // A regression holds its own expected failure, so ignore any result.json next to it.
-    recorded:
-      expected === undefined && existsSync(resultFile)
-        ? recordingOf(resultFile, plan, planHash(parseJson(text, file)), basename(file) === SHRUNK)
-        : undefined,
+    recorded,
     expected,
   };
 }

@@ -63,7 +63,7 @@ export default defineScenario({
     t.heal();
     await t.eventually('deleted rows are gone', 2000, (state) => {
       const rows = new Set(SERVERS.flatMap((id) => state.get(id)?.get('rows') ?? KEYS));
-      return rows.size > 0 ? `the table still has ${[...rows].join(', ')}` : undefined;
+      return rows.size === 0 || `the table still has ${[...rows].join(', ')}`;
     });
   },
 });

@@ -1,6 +1,7 @@
 /** The exports that the other folders use. Users get only those of public.ts. */
 export * from './public.ts';
 export { lastingKinds, roles } from '../definitions/define/chaos.ts';
+export { markDrawn } from '../../sim/faults/draw/drawn.ts';
 export { faultFamilies } from '../definitions/define/cluster.ts';
 export { asCourseScenario } from '../definitions/define/scenario.ts';
 export { CORRECT, multipleChoice } from '../pack/multiple-choice.ts';

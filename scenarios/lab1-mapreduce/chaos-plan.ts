@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { markDrawn } from '../../sim/faults/draw/drawn.ts';
 import type { FaultAction, Kinds, Random, RecipeName } from '../../sim/index.ts';
 import type { Intermediate } from '../../mapreduce/index.ts';
 import { outputName } from '../../mapreduce/index.ts';
@@ -143,7 +144,7 @@ export function drawLostDisks(stream: DrawStream, params: ChaosParams): Partial<
   return {
     profile: 'lan',
     ties: stream('ties').pick(['fifo', 'random'] as const),
-    faults: [{ id: 'slow', kind: 'delay', ...slow }, ...faults.flat()],
+    faults: markDrawn([{ id: 'slow', kind: 'delay', ...slow }, ...faults.flat()]),
     clients: drawReader(stream, params),
   };
 }

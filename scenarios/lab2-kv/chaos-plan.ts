@@ -1,4 +1,5 @@
 import type { FaultAction, FaultBudget, Random } from '../../sim/index.ts';
+import { markDrawn } from '../../sim/faults/draw/drawn.ts';
 import { drawChaos, drawWorld } from '../../framework/definitions/define/chaos.ts';
 import type { Phases } from '../../framework/definitions/define/phases.ts';
 import type { Decisions, Intent } from '../../framework/definitions/define/plan.ts';
@@ -97,7 +98,7 @@ export function drawCrashPoints(
     const at = { atMs: 0, node: SERVER, life: i + 1, call, when, downMs };
     return { id: `life${i + 1}`, kind: 'crash-point', ...at };
   });
-  return { ...drawKvChaos(stream, params, intents), faults };
+  return { ...drawKvChaos(stream, params, intents), faults: markDrawn(faults) };
 }
 
 function drawKvWorld(stream: DrawStream): Partial<Decisions> {

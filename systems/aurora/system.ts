@@ -73,7 +73,6 @@ export const aurora: Pack = defineCourseSystem({
   contract: { makeAuroraWriter: ['transact'] },
   parts: { 'smart-storage': { hasSmartStorage: [] } },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: bankWorkload(),
   observer(t) {
     refuseLong(t, 'leaseMs');

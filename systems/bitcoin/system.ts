@@ -128,7 +128,6 @@ export const bitcoin: Pack = defineCourseSystem({
   layers: bitcoinLayers,
   contract: { makeBitcoinNode: ['candidate', 'onMined', 'submit', 'bestChain', 'isConfirmed'] },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: paymentWorkload,
   observer: (t) => new BitcoinObserver(t),
   roles: {

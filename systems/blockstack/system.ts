@@ -36,7 +36,6 @@ export const blockstack: Pack = defineCourseSystem({
   contract: { makeNameNode: ['height', 'levelAt', 'namesAt'], makeThinClient: ['operationsAt'] },
   parts: { lookup: { makeResolver: ['lookup'] } },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: nameWorkload,
   observer: (t) => new BlockstackObserver(t),
   roles: {

@@ -132,7 +132,6 @@ export const certificateTransparency: Pack = defineCourseSystem({
   contract: { makeCtBrowser: ['accept'], makeCtMonitor: [] },
   parts: { 'rfc-6962': { followsRfc6962: [] } },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: visitWorkload,
   observer: () => new CtObserver(),
   invariants: [noFalseAccusation],

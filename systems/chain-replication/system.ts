@@ -54,7 +54,6 @@ export const chainReplication: Pack = defineCourseSystem({
   layers: chainLayers,
   contract: { makeChainServer: ['adopt'] },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: stringWorkload(),
   observer({ world, params: { masters, servers, leaseMs } }) {
     const group = {

@@ -13,6 +13,7 @@ import { clientCrashPoints, rangeCrashPoints } from './contract.ts';
 import { mechanismScenarios } from './mechanism.ts';
 import { LOCKS_RELEASED_CHECK, NO_DEADLOCK_CHECK } from './observer.ts';
 import { prepareAtOldHolder, REELECTED_COUNTER, transactAtFormerHolder } from './old-holder.ts';
+import { withOptionalFaults } from '../parts/optional-faults.ts';
 
 /** A transfer between two accounts in different ranges. */
 const TRANSFER = transfer('k0', 'k1');
@@ -89,7 +90,7 @@ export const scenarios: readonly ChardonnayScenario[] = [
       ],
     }),
   },
-  {
+  withOptionalFaults({
     name: 'chardonnay/unheard',
     description:
       'range leaders cannot reach their followers, but keep their leases and still receive ' +
@@ -109,7 +110,7 @@ export const scenarios: readonly ChardonnayScenario[] = [
       const types = ['lock', 'prepare', 'decision'];
       return { faults: [{ id: 'twice', ...copies, types }, ...cuts] };
     },
-  },
+  }),
   // The lease outlasts an election, so a successor has to wait for it.
   {
     name: 'chardonnay/deposed-server',

@@ -85,7 +85,6 @@ export const chardonnay: Pack = defineCourseSystem({
   },
   parts: { 'dry-run': { hasDryRun: [] }, 'general-transactions': { hasGeneralTransactions: [] } },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: bankWorkload(),
   observer: ({ params }) => new ChardonnayObserver(layoutOf(params)),
   invariants: [] as EventInvariant<ChardonnayEvent, ChardonnayObserver>[],

@@ -71,7 +71,6 @@ export const consistency: Pack = defineCourseSystem({
   contract: { makeRegisterReplica: [], makeRegisterClient: ['read', 'write'] },
   parts: { 'strict-quorums': { hasStrictQuorums: [] } },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: causalWorkload({
     sites: () => regionNames.map((region, i) => ({ name: REPLICAS[i]!, region })),
     canMove: true,

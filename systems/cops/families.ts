@@ -17,6 +17,7 @@ import {
   put,
   slowLink,
 } from './scenarios.ts';
+import { withOptionalFaults } from '../parts/optional-faults.ts';
 
 export const OWN_KEYS_CHECK = 'a server serves its keys without the other servers';
 export const INDEPENDENT_CHECK = 'a write waits only for its own dependencies';
@@ -75,7 +76,7 @@ function drawEpisode(
   };
 }
 
-const slowLinks: CopsScenario = {
+const slowLinks: CopsScenario = withOptionalFaults({
   name: 'cops/slow-links',
   description: 'random chains of dependencies reach a datacenter while one of its links is slow',
   defaults: { chaosMs: 6 * EPISODE_MS },
@@ -92,7 +93,7 @@ const slowLinks: CopsScenario = {
     return { ...steadyRegions, clients, faults };
   },
   run: (_, cluster) => cluster.healAndFinish(),
-};
+});
 
 const slowTransactions: CopsScenario = {
   name: 'cops/slow-transactions',

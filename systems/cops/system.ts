@@ -55,7 +55,6 @@ export const cops: Pack = defineCourseSystem({
   contract: { makeCopsServer: [], makeCopsClient: ['get', 'put', 'getTransaction'] },
   parts: { 'independent-writes': { hasIndependentWrites: [] } },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: causalWorkload<CopsParams>({
     sites: ({ datacenters }) =>
       regionNames.slice(0, datacenters).map((name) => ({ name, region: name })),

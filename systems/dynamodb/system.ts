@@ -67,7 +67,6 @@ export const dynamodb: Pack = defineCourseSystem({
   },
   parts: { 'timestamp-order': { hasTimestampOrder: [] } },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: tableWorkload,
   observer: (t) => new TableObserver(t, tableOf(t.params)),
   checks: [serialOrder],

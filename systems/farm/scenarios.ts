@@ -35,6 +35,7 @@ import { initialReplicasOf, type Layout } from './manager.ts';
 import { expectRecovered, type FarmObserver } from './observer.ts';
 import type { FarmLayers } from './reference.ts';
 import { SLOW_CPU } from './server.ts';
+import { withOptionalFaults } from '../parts/optional-faults.ts';
 
 type Params = SystemParams<ClusterParams, ClientLoad>;
 type FarmScenario = SystemScenario<Params, FarmLayers, FarmObserver, FarmEvent>;
@@ -335,7 +336,7 @@ export const scenarios: readonly FarmScenario[] = [
       }
     },
   },
-  {
+  withOptionalFaults({
     name: 'farm/failures',
     description: 'each region loses one replica, while some records are delayed',
     defaults: { machines: 6, backups: 1, clients: 6, keys: 8, operations: 18 },
@@ -343,14 +344,14 @@ export const scenarios: readonly FarmScenario[] = [
     probes: [{ name: 'a crash point was reached', within: oneRunIn(2), seen: seen.crashPoint }],
     plan: planFailures,
     run,
-  },
+  }),
   {
     name: 'farm/one-by-one',
     basedOn: 'farm/failures',
     description: 'each region loses two replicas, sometimes during an earlier recovery',
     defaults: { machines: 9, backups: 2, clients: 9, operations: 12 },
   },
-  {
+  withOptionalFaults({
     name: 'farm/half-known',
     description: 'replicas crash while a commit has reached only some replicas of a region',
     defaults: { machines: 6, regions: 2, clients: 6, keys: 8, operations: 4, thinkMs: 0 },
@@ -358,8 +359,8 @@ export const scenarios: readonly FarmScenario[] = [
     plan: (stream, params, turn = 0) =>
       turn % 4 === 0 ? planHalfTruncated(params) : planHalfKnown(stream, params),
     run,
-  },
-  {
+  }),
+  withOptionalFaults({
     name: 'farm/power-failure',
     description: 'all machines crash at once, and recover from their non-volatile memory',
     isGraded: false, // Keeping the regions and logs is not the coordinator's job.
@@ -374,7 +375,7 @@ export const scenarios: readonly FarmScenario[] = [
         );
       return run(t, cluster);
     },
-  },
+  }),
   {
     name: 'farm/cut-off',
     isGraded: false, // `farm/deposed-server` covers it.

@@ -72,7 +72,6 @@ export const farm: Pack = defineCourseSystem({
     ],
   },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: bankWorkload(),
   observer(t) {
     const { machines, backups } = t.params;

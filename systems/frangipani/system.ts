@@ -62,7 +62,6 @@ export const frangipani: Pack = defineCourseSystem({
   contract: { makeFrangipaniServer: ['execute', 'revoke', 'recover', 'sync'] },
   parts: { 'log-in-memory': { hasLogInMemory: [] } },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: directoryWorkload(({ activity }, result) =>
     activity.has(
       result?.server === undefined ? 'expired leases' : `expired leases of ${result.server}`,

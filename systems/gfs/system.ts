@@ -59,7 +59,6 @@ export const gfs: Pack = defineCourseSystem({
   contract: { makeGfsChunkserver: [] },
   parts: { hdfs: { makeHdfsDataNode: [] } },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: fileWorkload(),
   observer(t) {
     refuseLong(t, 'leaseMs');

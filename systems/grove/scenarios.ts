@@ -16,6 +16,7 @@ import type { GroveObserver } from './invariants.ts';
 import { reconfigure } from './reconfigure.ts';
 import type { GroveLayers } from './reference.ts';
 import { groupOf, type GroveParams, groveWorkload, serversOf } from './workload.ts';
+import { withOptionalFaults } from '../parts/optional-faults.ts';
 
 export type GroveScenario<P = GroveParams> = SystemScenario<
   P,
@@ -31,7 +32,7 @@ const ADMINISTRATOR: ClientPlan = {
   intents: [{ op: 'reconfigure', thinkMs: 300 }],
 };
 
-const changes: GroveScenario = {
+const changes: GroveScenario = withOptionalFaults({
   name: 'grove/changes',
   description: 'epochs change so often that messages and disk writes complete in a later epoch',
   defaults: {
@@ -69,7 +70,7 @@ const changes: GroveScenario = {
       ],
     };
   },
-};
+});
 
 /**
  * Plans a run in which a partition isolates the last replica together with a reading client. An

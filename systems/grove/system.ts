@@ -65,7 +65,6 @@ export const grove: Pack = defineCourseSystem({
   layers: groveLayers,
   contract: { makeGroveReplica: [] },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: groveWorkload,
   observer(t) {
     refuseLong(t, 'leaseMs');

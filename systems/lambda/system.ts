@@ -64,7 +64,6 @@ export const lambda: Pack = defineCourseSystem({
   requiredParts: ['on-demand'],
   parts: { 'on-demand': { loadsOnDemand: [] } },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: imageWorkload,
   observer: (t) => new LambdaObserver(t),
   invariants: [completeImages, alarmsStopDeletion, imagesSurviveCollection],

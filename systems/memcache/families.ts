@@ -23,6 +23,7 @@ import {
   SETTLE_MS,
 } from './mechanism.ts';
 import { CACHE_DOWN_CHECK, type MemcacheScenario, read, slowLink, write } from './scenarios.ts';
+import { withOptionalFaults } from '../parts/optional-faults.ts';
 
 /**
  * Returns two clients per site whose operations do not overlap. Each step writes a key or not,
@@ -223,22 +224,22 @@ function drawRaces(
   return { ...steadyRegions, clients, faults };
 }
 
-const races: MemcacheScenario = {
+const races: MemcacheScenario = withOptionalFaults({
   name: 'memcache/races',
   description: 'readers and writers of one key overtake each other on links of different speeds',
   defaults: { keys: 8, chaosMs: 9 * RACE_MS },
   plan: (stream, params, turn = 0) =>
     drawRaces(stream('races'), params, (turn % params.regions) * params.clusters),
   run: (_, cluster) => cluster.healAndFinish(),
-};
+});
 
-const coldRaces: MemcacheScenario = {
+const coldRaces: MemcacheScenario = withOptionalFaults({
   name: 'memcache/cold-races',
   basedOn: races.name,
   description: 'the races of memcache/races, in a cluster that fills itself from a warm one',
   defaults: { regions: 1, coldCluster: true },
   plan: (stream, params) => drawRaces(stream('races'), params, 1),
-};
+});
 
 /** The client that accepts stale values. */
 const IMPATIENT = 'c2';

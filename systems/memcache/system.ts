@@ -79,7 +79,6 @@ export const memcache: Pack = defineCourseSystem({
   contract: { makeCacheServer: [], makeWebServer: ['read', 'write'], makeInvalidationDaemon: [] },
   parts: { 'buffered-deletes': { hasBufferedDeletes: [] }, 'stale-values': { hasStaleValues: [] } },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: causalWorkload<MemcacheParams>({ sites: sitesOf, checks: [] }),
   observer(t) {
     const { coldCluster, clusters, tokenIntervalMs } = t.params;

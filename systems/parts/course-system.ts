@@ -10,6 +10,7 @@ export const defineCourseSystem: typeof defineSystem = (system) =>
       // The values, files and logs only grow, so each operation and restart costs more.
       maxDefaultOperations: 3600,
       maxFaultRounds: 60,
+      counters: [],
       startsOnTime: true,
       isBenchmarked: true,
       isOnlyForChaos: true,

@@ -23,6 +23,7 @@ import { type PaxosLayers, paxosLayers } from './reference.ts';
 import { BEFORE_DONE } from './store.ts';
 import { connectProposer, proposalWorkload, propose, readAtEveryServer } from './workload.ts';
 import { drawAttempts, runAttempts } from './handovers.ts';
+import { withOptionalFaults } from '../parts/optional-faults.ts';
 
 type PaxosParams = SystemParams<
   {
@@ -114,7 +115,7 @@ export const scenarios: readonly PaxosScenario[] = [
       clients: proposalWorkload.drawClients(stream, { ...params, thinkMs: 0 }),
     }),
   },
-  {
+  withOptionalFaults({
     name: 'paxos/crash-points',
     description: 'every server crashes at every named crash point, and restarts quickly',
     atLeast: { crashes: 3 },
@@ -131,7 +132,7 @@ export const scenarios: readonly PaxosScenario[] = [
       return { profile: 'madsim', clients, faults };
     },
     run: healToLan,
-  },
+  }),
   {
     name: 'paxos/late',
     description: 'many messages arrive a second time, long after their round has ended',
@@ -141,7 +142,7 @@ export const scenarios: readonly PaxosScenario[] = [
     }),
     run: healToLan,
   },
-  {
+  withOptionalFaults({
     name: 'paxos/new-leaders',
     description: 'stable leaders crash, stop hearing, or compete on a slow and lossy network',
     defaults: { stableLeader: true, clients: 6, chaosMs: 15_000 },
@@ -158,7 +159,7 @@ export const scenarios: readonly PaxosScenario[] = [
       t.plan.faults.some(({ id }) => id === DEAF_OUTAGE)
         ? cluster.finishDuringOutage()
         : healToLan(t, cluster),
-  },
+  }),
   {
     name: 'paxos/forgetting',
     description: 'peers must discard an instance once every server has called done() for it',
@@ -182,7 +183,7 @@ export const scenarios: readonly PaxosScenario[] = [
       }
     },
   },
-  {
+  withOptionalFaults({
     ...singleValues,
     name: 'paxos/wipe',
     description:
@@ -204,5 +205,5 @@ export const scenarios: readonly PaxosScenario[] = [
       );
       return { clients, faults };
     },
-  },
+  }),
 ];

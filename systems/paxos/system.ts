@@ -62,7 +62,6 @@ export const paxos: Pack = defineCourseSystem({
   layers: paxosLayers,
   contract: { makePaxosPeer: ['start', 'status', 'done'] },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: stringWorkload(),
   observer(t) {
     const problem = t.params.stableLeader ? stableLeaderProblem(t.declaredLayers()) : undefined;

@@ -13,6 +13,7 @@ import { type GroupParams, type PbftObserver, replicasOf } from './cluster.ts';
 import type { PbftEvent } from './contract.ts';
 import { type Lie, LIES } from './liar.ts';
 import type { PbftLayers } from './reference.ts';
+import { withOptionalFaults } from '../parts/optional-faults.ts';
 
 type Params = SystemParams<GroupParams, ClientLoad>;
 export type PbftScenario = SystemScenario<Params, PbftLayers, PbftObserver, PbftEvent>;
@@ -82,32 +83,34 @@ const viewChanges = pbft({
  * The Byzantine replica r1 repeatedly becomes primary just after another replica has missed a
  * committed request.
  */
-const lyingSuccessor = pbft({
-  name: 'pbft/lying-successor',
-  description:
-    'one primary after another is cut off, and the Byzantine replica r1 lies about which ' +
-    'requests have prepared',
-  defaults: { timeoutMs: 40 },
-  plan(stream, params) {
-    const random = stream('faults');
-    const honest = replicasOf(params.f).filter((id) => id !== 'r1');
-    return {
-      profile: 'lan',
-      clients: [
-        ...drawTextClients(stream, params),
-        { id: 'r1', settings: {}, intents: [{ op: 'stale' }] },
-      ],
-      faults: Array.from({ length: 16 }, (_, i): FaultAction[] => {
-        const atMs = 100 * (i + 1) + random.below(50);
-        const [from, to] = [honest[i % honest.length]!, honest[(i + 2) % honest.length]!];
-        return [
-          { id: `deaf${i}`, kind: 'cut', atMs: atMs - 20, untilMs: atMs + 40, to },
-          { id: `mute${i}`, kind: 'cut', atMs, untilMs: atMs + 90, from },
-        ];
-      }).flat(),
-    };
-  },
-});
+const lyingSuccessor = pbft(
+  withOptionalFaults({
+    name: 'pbft/lying-successor',
+    description:
+      'one primary after another is cut off, and the Byzantine replica r1 lies about which ' +
+      'requests have prepared',
+    defaults: { timeoutMs: 40 },
+    plan(stream, params) {
+      const random = stream('faults');
+      const honest = replicasOf(params.f).filter((id) => id !== 'r1');
+      return {
+        profile: 'lan',
+        clients: [
+          ...drawTextClients(stream, params),
+          { id: 'r1', settings: {}, intents: [{ op: 'stale' }] },
+        ],
+        faults: Array.from({ length: 16 }, (_, i): FaultAction[] => {
+          const atMs = 100 * (i + 1) + random.below(50);
+          const [from, to] = [honest[i % honest.length]!, honest[(i + 2) % honest.length]!];
+          return [
+            { id: `deaf${i}`, kind: 'cut', atMs: atMs - 20, untilMs: atMs + 40, to },
+            { id: `mute${i}`, kind: 'cut', atMs, untilMs: atMs + 90, from },
+          ];
+        }).flat(),
+      };
+    },
+  }),
+);
 
 /** Each replica in turn receives nothing for a while, and then needs a state transfer. */
 const behind = pbft({
@@ -136,35 +139,44 @@ const POINTS = {
   'primary:before-new-view': 1,
 };
 
-const crashPoints = pbft({
-  name: 'pbft/crash-points',
-  description: 'replicas crash at the named crash points, and recover from their disks',
-  // Exclude this scenario from grading. A user's implementation is not required to call
-  // `env.point`, and without those calls the scenario would not reach its minimum number of
-  // crashes.
-  isGraded: false,
-  atLeast: { operations: 75, crashes: 5 },
-  plan(stream, params) {
-    const liars = drawLiars(stream, params, LIES);
-    const crashes = Object.entries(POINTS).flatMap(([point, last]) =>
-      replicasOf(params.f).map((node): FaultAction => {
-        const random = stream(`${point} of ${node}`);
-        const nth = random.between(1, last);
-        const downMs = random.between(1, 300);
-        return { id: `${node} ${point}`, kind: 'crash-point', node, point, nth, atMs: 0, downMs };
-      }),
-    );
-    // A replica that loses its disk counts as faulty. To stay within f faults, wipe only the disks
-    // of replicas that are already Byzantine.
-    const node = liars.map(({ id }) => id);
-    const wipe = { id: 'wiped', kind: 'crash', node, atMs: 500, untilMs: 510, wipe: true } as const;
-    return {
-      profile: 'madsim',
-      clients: [...drawTextClients(stream, params), ...liars],
-      faults: [...crashes, wipe],
-    };
-  },
-});
+const crashPoints = pbft(
+  withOptionalFaults({
+    name: 'pbft/crash-points',
+    description: 'replicas crash at the named crash points, and recover from their disks',
+    // Exclude this scenario from grading. A user's implementation is not required to call
+    // `env.point`, and without those calls the scenario would not reach its minimum number of
+    // crashes.
+    isGraded: false,
+    atLeast: { operations: 75, crashes: 5 },
+    plan(stream, params) {
+      const liars = drawLiars(stream, params, LIES);
+      const crashes = Object.entries(POINTS).flatMap(([point, last]) =>
+        replicasOf(params.f).map((node): FaultAction => {
+          const random = stream(`${point} of ${node}`);
+          const nth = random.between(1, last);
+          const downMs = random.between(1, 300);
+          return { id: `${node} ${point}`, kind: 'crash-point', node, point, nth, atMs: 0, downMs };
+        }),
+      );
+      // A replica that loses its disk counts as faulty. To stay within f faults, wipe only the disks
+      // of replicas that are already Byzantine.
+      const node = liars.map(({ id }) => id);
+      const wipe = {
+        id: 'wiped',
+        kind: 'crash',
+        node,
+        atMs: 500,
+        untilMs: 510,
+        wipe: true,
+      } as const;
+      return {
+        profile: 'madsim',
+        clients: [...drawTextClients(stream, params), ...liars],
+        faults: [...crashes, wipe],
+      };
+    },
+  }),
+);
 
 const twoFaced = pbft({
   name: 'pbft/two-faced',

@@ -52,7 +52,6 @@ export const pbft: Pack = defineCourseSystem({
   layers: pbftLayers,
   contract: { makePbftReplica: [] },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: stringWorkload(),
   observer(t) {
     const observer = new PbftObserver(t);

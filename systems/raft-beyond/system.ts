@@ -93,7 +93,6 @@ export const raftBeyond: Pack = defineCourseSystem({
   contract: { makeRaftNode: ['status'] },
   parts: { 'joint-consensus': { hasJointConsensus: [] } },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: raftWorkload,
   observer(t) {
     const { nodes, replicas, electionMs, heartbeatMs } = t.params;

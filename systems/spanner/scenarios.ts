@@ -18,6 +18,7 @@ import { crashPoints } from './contract.ts';
 import { BLOCKED } from './participant.ts';
 import { timestampScenarios } from './timestamps.ts';
 import { drawSpannerClients } from './workload.ts';
+import { withOptionalFaults } from '../parts/optional-faults.ts';
 
 /** Returns a client that performs `count` transactions. */
 function clientOf(id: string, count: number, makeIntent: () => Intent): ClientPlan {
@@ -195,7 +196,7 @@ export const scenarios: readonly SpannerScenario[] = [
       await cluster.healAndFinish(t.now());
     },
   },
-  {
+  withOptionalFaults({
     name: 'spanner/takeovers',
     description: 'the groups are cut off from each other during a commit, and a leader crashes',
     defaults: { leaseMs: 200 },
@@ -214,7 +215,7 @@ export const scenarios: readonly SpannerScenario[] = [
       );
       return { clocks: 'ntp', clients: [...clients, ...local], faults: faults.flat() };
     },
-  },
+  }),
   {
     name: 'spanner/read-locks',
     description:

@@ -60,7 +60,6 @@ export const spanner: Pack = defineCourseSystem({
   contract: { makeSpannerReplica: ['leaseEnd', 'lockedKeys'] },
   parts: { 'follower-reads': { hasFollowerReads: [] } },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: spannerWorkload,
   world: { clocks: 'truetime' },
   observer(t) {

@@ -43,7 +43,6 @@ export const sundr: Pack = defineCourseSystem({
   contract: { makeSundrClient: ['fetch', 'modify'] },
   parts: { 'time-stamp-box': { hasTimeStampBox: [] } },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: fileWorkload,
   observer(t) {
     refuseLong(t, 'lockMs');

@@ -22,6 +22,7 @@ import {
 import { coordinatorCrashPoints, workerCrashPoints } from './contract.ts';
 import { independenceScenarios, STARVATION_CHECK } from './independence.ts';
 import { commitLayers } from './reference.ts';
+import { withOptionalFaults } from '../parts/optional-faults.ts';
 
 const coordinatorsOf = (params: Params): string[] => coordinatorGroups(params).flat();
 const serversOf = (params: Params): string[] => [
@@ -127,7 +128,7 @@ const plain: readonly CommitScenario[] = [
       }
     },
   },
-  {
+  withOptionalFaults({
     name: '2pc/echoes',
     description:
       'every message to a server arrives twice, often after the receiving worker has restarted',
@@ -154,7 +155,7 @@ const plain: readonly CommitScenario[] = [
       const faults = [{ id: 'twice', atMs: 0, ...copies }, ...distances, ...crashes];
       return { profile: 'madsim', disk: 'torn', clients, faults };
     },
-  },
+  }),
   {
     name: '2pc/quiet',
     description: 'clients transfer money without any faults',

@@ -50,7 +50,6 @@ export const twoPhaseCommit: Pack = defineCourseSystem({
   layers: commitLayers,
   contract: { makeCommitWorker: ['lockedKeys'], makeCommitCoordinator: [] },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: bankWorkload(),
   observer: (t) => new CommitObserver(t, coordinatorGroups(t.params).flat()),
   invariants: [allOrNothing],

@@ -18,6 +18,7 @@ import { lossyChannel } from './bugs.ts';
 import { crashPoints, type HostEvent } from './contract.ts';
 import { type HostObserver, stateInvariants } from './invariants.ts';
 import type { HostLayers } from './reference.ts';
+import { withOptionalFaults } from '../parts/optional-faults.ts';
 
 export type HostParams = SystemParams<
   Readonly<Record<'hosts' | 'timeoutMs' | 'buffer' | 'replaySteps', number>>,
@@ -125,7 +126,7 @@ const backupFails: HostScenario = {
   run: async (t) => expectClientsDone(t, await t.inTime(10_000, t.clientsDone())),
 };
 
-const shortLives: HostScenario = {
+const shortLives: HostScenario = withOptionalFaults({
   name: 'vm-ft/short-lives',
   description:
     'two hosts keep restarting, and receive late messages from earlier primary-backup pairs',
@@ -144,7 +145,7 @@ const shortLives: HostScenario = {
     ],
   }),
   run: (_, cluster) => cluster.healAndFinish(),
-};
+});
 
 const cutOff: HostScenario = {
   name: 'vm-ft/cut-off',
@@ -170,7 +171,7 @@ const cutOff: HostScenario = {
  * Holds the backup's acknowledgements until a pause has started. The primary then often resumes
  * with an acknowledgement that releases a disk write, before it notices that it has been replaced.
  */
-const paused: HostScenario = {
+const paused: HostScenario = withOptionalFaults({
   name: 'vm-ft/paused',
   description:
     'the primary pauses until its backup has gone live, and then attempts a stale disk write',
@@ -188,7 +189,7 @@ const paused: HostScenario = {
     }),
   }),
   run: (_, cluster) => cluster.healAndFinish(),
-};
+});
 
 const slowBackup: HostScenario = {
   name: 'vm-ft/slow-backup',

@@ -43,7 +43,6 @@ export const vmFt: Pack = defineCourseSystem({
   defaults: { operations: 30 },
   layers: hostLayers,
   contract: { makeFtHost: ['status'] },
-  hasAdverseLoad: true,
   workload: tokenWorkload,
   observer(t) {
     refuseLong(t, 'timeoutMs');

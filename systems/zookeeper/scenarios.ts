@@ -24,6 +24,7 @@ import type { AppliedEvent } from './replica.ts';
 import { addIdleReader, addLockQueue, addMissingNodeWatcher } from './scripts.ts';
 import { connect, type EnsembleParams } from './session-checker.ts';
 import { configurationWorkload, textClient, treeWorkload } from './workloads.ts';
+import { withOptionalFaults } from '../parts/optional-faults.ts';
 
 type Params = SystemParams<EnsembleParams, ClientLoad>;
 export type ZooKeeperScenario = SystemScenario<
@@ -196,7 +197,7 @@ const locks: ZooKeeperScenario = {
   },
 };
 
-const configuration: ZooKeeperScenario = {
+const configuration: ZooKeeperScenario = withOptionalFaults({
   name: 'zookeeper/configuration',
   description:
     'leaders crash while a client updates a multi-znode configuration with pipelined writes',
@@ -238,7 +239,7 @@ const configuration: ZooKeeperScenario = {
     });
     return { faults, clients };
   },
-};
+});
 
 const cutOff: ZooKeeperScenario = {
   name: 'zookeeper/cut-off',
@@ -330,7 +331,7 @@ const plainReads: ZooKeeperScenario = {
   }),
 };
 
-const pausedHolder: ZooKeeperScenario = {
+const pausedHolder: ZooKeeperScenario = withOptionalFaults({
   name: 'zookeeper/paused-holder',
   description:
     'without fencing, a lock holder that pauses until its session expires overwrites newer data',
@@ -348,7 +349,7 @@ const pausedHolder: ZooKeeperScenario = {
     const work = { ...params, keys: 1, thinkMs: 1, operations: 30 };
     return { clients: drawTextClients(stream, work), faults: [...pauses, crashLoser(1)] };
   },
-};
+});
 
 export const scenarios: readonly ZooKeeperScenario[] = [
   {

@@ -59,7 +59,6 @@ export const zookeeper: Pack = defineCourseSystem({
     makeZooKeeperServer: ['onRequest', 'onClosed', 'onApplied', 'onRestored', 'checkConnections'],
   },
   loadFollowsFaults: true,
-  hasAdverseLoad: true,
   workload: stringWorkload(),
   observer(t) {
     const observer = new ZooKeeperObserver(t);

@@ -1,5 +1,6 @@
 import { ours } from '../../framework/definitions/define/implementation.ts';
 import type { Plan } from '../../framework/definitions/define/plan.ts';
+import { seedText } from '../../framework/definitions/define/run-seed.ts';
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { aimedEntries } from '../../framework/definitions/define/tolerance.ts';
 import { FailureNumbers, isSameFailure } from '../../framework/definitions/judge/failure-key.ts';
@@ -50,13 +51,11 @@ export class DistinctFailures {
     this.code = code;
   }
 
-  /**
-   * Stores a failure of the search. Prints the first at once, because shrinking takes time.
-   * @param seed the seed that repeats the search
-   */
+  /** Stores a failure of the search. Prints the first at once, because shrinking takes time. */
   addFound(run: Run): void {
-    const { seed, expected, reason = `expected a ${expected}` } = run.result;
-    if (this.runs.size === 0) this.print(`seed ${seed} fails (before shrinking): ${reason}`);
+    const { expected, reason = `expected a ${expected}` } = run.result;
+    if (this.runs.size === 0)
+      this.print(`${seedText(run.result)} fails (before shrinking): ${reason}`);
     this.add(run);
   }
 

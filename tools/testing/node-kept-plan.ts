@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { readText } from '../../framework/common/node-read-text.ts';
 import { parsePlanOrRegression } from '../../framework/definitions/files/regression-file.ts';
 import { FailureNumbers } from '../../framework/definitions/judge/failure-key.ts';
@@ -7,6 +7,8 @@ import type { Plan } from '../../framework/definitions/define/plan.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import { planHash, pointTo, runFolder } from '../../framework/report/store/node-output-folder.ts';
+import { orFileError } from '../../framework/report/store/node-file-errors.ts';
+import { failureIn, freeFolder } from '../../framework/report/store/node-saved-failures.ts';
 import { runOrigin } from '../../framework/report/store/node-run-origin.ts';
 import { familyOf } from './failure-family.ts';
 import type { VitestTask } from './node-vitest.ts';
@@ -25,23 +27,31 @@ export function testName(task: VitestTask | undefined, run: Pick<Run, 'plan' | '
 /** The distinct failures that have been saved under each name. */
 const saved = new Map<string, FailureNumbers>();
 
+/** For each of those failures, the folder that this process has last filled with a new run. */
+const drafts = new Map<string, string>();
+
 /**
  * Saves the plan and result of a failed test run, so that it can be replayed. While a property
- * shrinks, each smaller plan overwrites the previous one with the same failure.
+ * shrinks, each smaller plan replaces the previous one with the same failure, which no report has
+ * shown. The failures of earlier runs of the test stay.
  * @param name distinguishes the run's folder from those of other tests; see {@link testName}
  * @returns the path of the plan file
  * @throws FileError if it cannot be written
  */
 export function keepPlan(plan: Plan, result: RunResult, name: string): string {
-  const first = runFolder(plan.scenario, `test-${name}`);
+  const first = resolve(runFolder(plan.scenario, `test-${name}`));
   const index = saved.getOrInsertComputed(first, () => new FailureNumbers()).of(result);
-  const folder = index === 0 ? first : `${first}-failure-${index + 1}`;
+  const usual = index === 0 ? first : `${first}-failure-${index + 1}`;
+  const draft = drafts.get(usual);
+  if (draft !== undefined)
+    orFileError(draft, () => rmSync(draft, { recursive: true, force: true }));
+  const folder = relative('.', freeFolder(usual, result));
+  if (failureIn(folder) === undefined) drafts.set(usual, resolve(folder));
+  else drafts.delete(usual);
   const file = join(folder, 'plan.json');
   const stored = { ...result, ...runOrigin(plan) };
   writeFile(join(folder, 'result.json'), `${JSON.stringify(stored, undefined, 2)}\n`);
   writeFile(file, planText(plan));
-  // An earlier replay may have left the trace of another plan.
-  rmSync(join(folder, 'trace.ndjson'), { force: true });
   pointTo(folder);
   return file;
 }

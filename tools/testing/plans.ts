@@ -80,7 +80,13 @@ export function simplifying(
       profile: options.profile ?? drawn(plan.profile, simplestProfile(plan, premises)),
       streamSeed: options.streamSeed ?? drawn(plan.streamSeed, ...STREAM_SEEDS),
     })
-    .map((made) => ({ ...plan, ...chosen, ...made, clients: withoutIdle(made, plan) }));
+    .map((made) => ({
+      ...plan,
+      ...chosen,
+      ...made,
+      clients: withoutIdle(made, plan),
+      derivation: 'varied',
+    }));
 }
 
 /** Adds the plan's drivers to a test's own clients, and its other clients without operations. */

@@ -1,7 +1,8 @@
 import { readdirSync, statSync, existsSync, rmSync } from 'node:fs';
 import { join, basename, dirname } from 'node:path';
 import { worstExitCode } from '../../../framework/definitions/judge/exit-code.ts';
-import { freeFolder, runFolder } from '../../../framework/report/store/node-output-folder.ts';
+import { runFolder } from '../../../framework/report/store/node-output-folder.ts';
+import { findFailure } from '../../../framework/report/store/node-saved-failures.ts';
 import { isSweepFile, StoredSweep } from '../../../framework/report/store/node-sweep-file.ts';
 import { drifted, groupKey, type SweepSummary } from '../../../framework/harness/sweep/summary.ts';
 import { mergeSweep, partsByScenario } from './merge.ts';
@@ -82,9 +83,11 @@ function foldersBeside({ path }: StoredSweep, { groups }: SweepSummary): Map<str
     // The other tests of a lab are one level higher, unless a release before 0.20.0 has saved them.
     const parents = [dirname(path), ...(group.tests ? [dirname(dirname(path))] : [])];
     const name = basename(runFolder('', key));
-    return parents.map((parent) => [key, freeFolder(join(parent, name), group.smallest)] as const);
+    return parents
+      .flatMap((parent) => findFailure(join(parent, name), group.smallest) ?? [])
+      .map((folder) => [key, folder] as const);
   });
-  return new Map(kept.filter(([, folder]) => existsSync(folder)));
+  return new Map(kept);
 }
 
 /**

@@ -6,13 +6,13 @@ import { spelled, titleOf, warningLines } from '../../../framework/report/text/r
 import { ExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { checkWritableFolder, writeFile } from '../../../framework/common/node-write-file.ts';
 import {
-  freeFolder,
   ownFolder,
   OUTPUT,
   runFolder,
   SHRUNK,
   UNSHRUNK,
 } from '../../../framework/report/store/node-output-folder.ts';
+import { freeFolder } from '../../../framework/report/store/node-saved-failures.ts';
 import { specOfPlan } from '../../../framework/loader/live/spec-of-plan.ts';
 import { htmlPage, isSimulatorOwn } from '../../../framework/report/page/node-html-page.ts';
 import { failureKey } from '../../../framework/definitions/judge/failure-key.ts';

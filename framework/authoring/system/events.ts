@@ -9,7 +9,7 @@ import type { Tester } from '../../definitions/define/tester.ts';
 import { subjectOfRecords } from '../../definitions/judge/subject.ts';
 import { withoutValues } from '../../definitions/define/verdict.ts';
 import { turningOff } from '../../definitions/define/check-switches.ts';
-import { problemIn } from '../../../sim/index.ts';
+import { outcomeReader } from '../../definitions/define/invariant-outcomes.ts';
 
 /** The parameters that turn off some checks. Every system has them. */
 export const checkFields: Record<'checkEvents' | 'essentialOnly', z.ZodOptional<z.ZodBoolean>> = {
@@ -52,7 +52,7 @@ export interface EventSource {
   readonly incarnation: number;
 }
 
-/** Checks one event. Returns true or nothing if it is fine, and else false or a description. */
+/** Checks one event. Returns true if the invariant holds, and otherwise false or a description. */
 export type EventCheck<Event> = (event: Event, source: EventSource) => Outcome;
 
 /** A safety property of the events that nodes report. */
@@ -82,6 +82,7 @@ interface RunningInvariant<Event extends SystemEvent> {
   /** True if the code under test reports the events, which may therefore have any form. */
   readonly isUntrusted: boolean;
   readonly check: EventCheck<Event>;
+  readonly problemIn: (outcome: Outcome) => Problem | undefined;
   /** The needed event types that have not been reported yet. */
   readonly missing: Set<string>;
   /**
@@ -112,6 +113,7 @@ export class EventDispatcher<Event extends SystemEvent, Observer, Params> {
       isOptional: invariant.isOptional === true,
       isUntrusted: !isReference && invariant.isObserved !== true,
       check: invariant.start(observer, t),
+      problemIn: outcomeReader(invariant.name, (message) => t.refuse(message)),
       missing: new Set(invariant.needs),
       problem: undefined,
       unreadable: undefined,
@@ -169,7 +171,7 @@ function checkEvent<Event extends SystemEvent>(
   source: EventSource,
 ): Problem | undefined {
   try {
-    return problemIn(invariant.check(event, source));
+    return invariant.problemIn(invariant.check(event, source));
   } catch (error) {
     if (!invariant.isUntrusted || !(error instanceof TypeError)) throw error;
     invariant.unreadable = `a "${event.type}" event or an earlier one does not match the contract`;

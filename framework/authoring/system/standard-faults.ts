@@ -4,6 +4,7 @@
  * schedules know only a system's roles and timeouts, so they work for any implementation.
  */
 import type { AimedFaults, FaultAction, Random } from '../../../sim/index.ts';
+import { markDrawn } from '../../../sim/faults/draw/drawn.ts';
 
 /**
  * The crashes that a role tolerates.
@@ -107,7 +108,7 @@ export const lateDuplicates: DrawFaults = (random, targets) => {
   const latestMs = random.pick([3 * QUICK_RESTART_MS, longestMs(targets)]);
   const untilMs = targets.fromMs + spanMs + QUICK_RESTART_MS;
   const copies = { ppm: random.pick([300_000, 1_000_000]), laterMs: [1, latestMs] } as const;
-  return [{ id: 'copies', kind: 'duplicate', ...copies, atMs: 0, untilMs }, ...crashes];
+  return markDrawn([{ id: 'copies', kind: 'duplicate', ...copies, atMs: 0, untilMs }, ...crashes]);
 };
 
 /** Like {@link lateDuplicates}, but a copy arrives while its original may still be in progress. */

@@ -43,7 +43,7 @@ export interface Workload<P, Client> {
   /**
    * Returns a variant of a drawn operation that uses the same value or name as other operations, as
    * far as the checks can still decide. `index` is its position among the operations of `client`.
-   * Only a system with `hasAdverseLoad` calls this. Default: operations stay as they were drawn.
+   * Only the adverse load of a system calls this. Default: operations stay as they were drawn.
    */
   readonly repeat?: ((intent: Intent, client: ClientPlan, index: number) => Intent) | undefined;
   /** Returns the names that a run with awkward inputs may replace. Default: none. */

@@ -49,7 +49,7 @@ export interface ExperimentSupport<P = unknown> {
   world?(params: P): Partial<Pick<Plan, 'profile' | 'disk' | 'clocks' | 'hardware'>>;
   /** Returns the parameters that a report prints, because they shape its figures. Default: none. */
   settings?(t: Tester<P, object>): Readonly<Record<string, string | number>>;
-  /** The activity counters that the report of a pass prints. Default: none. */
+  /** The activity counters that the report of a pass prints. Default: all. */
   readonly counters?: readonly string[] | undefined;
   /** The points in the servers' code at which `--crash random` also crashes one. Default: none. */
   readonly crashPoints?: readonly string[] | undefined;

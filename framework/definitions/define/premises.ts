@@ -12,8 +12,8 @@ export interface Premises {
   readonly names: readonly string[];
   /** The premises of the scenario that the plan lacks or skips. */
   readonly missing: readonly string[];
-  /** True if the scenario is one of Faultlab's, whose premises a user cannot make optional. */
-  readonly isBuiltIn: boolean;
+  /** True if the scenario's checks hold under any load and network, because it has `experiment`. */
+  readonly isOpen: boolean;
   /** True if the scenario itself has chosen the plan's network profile. */
   readonly hasOwnProfile: boolean;
   /** True if the steady network is faster, or times out sooner, than all the scenario's own. */

@@ -1,4 +1,5 @@
 import type { FaultAction } from '../../../sim/index.ts';
+import { markDrawn } from '../../../sim/faults/draw/drawn.ts';
 import { serverIds } from '../cluster.ts';
 import type { ScriptedTest } from '../scripted.ts';
 
@@ -37,7 +38,7 @@ export const crashAtSave: ScriptedTest = {
         return { id: `${node} #${i}`, node, atMs: 0, ...crash };
       }),
     );
-    return { profile: 'lab-reliable', faults };
+    return { profile: 'lab-reliable', faults: markDrawn(faults) };
   },
   async script(official, { size }) {
     for (let i = 0; i < COMMANDS; i++) await official.agree(size - 1);

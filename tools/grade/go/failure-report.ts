@@ -1,8 +1,10 @@
 /** Saves and describes failed runs of the course's tests, for `test` and `grade`. */
 import {
   closeSync,
+  existsSync,
   openSync,
   readdirSync,
+  readFileSync,
   readSync,
   rmSync,
   statSync,
@@ -27,6 +29,7 @@ import {
   prepareFolder,
   runFolder,
 } from '../../../framework/report/store/node-output-folder.ts';
+import { failureFolder } from '../../../framework/report/store/node-saved-failures.ts';
 import { adviceLines } from '../../../framework/report/text/run.ts';
 import { describeThrown } from '../../../sim/index.ts';
 import { diagnoseRaftStall } from '../../../scenarios/lab3-raft/diagnosis/stall.ts';
@@ -64,15 +67,31 @@ export function isUnsuccessful({ status }: SeedOutcome): boolean {
   return status === 'failed' || status === 'inconclusive';
 }
 
+/** The file that identifies the run in a folder, so that no other run replaces it. */
+const IDENTITY_FILE = 'run.txt';
+
+function identityOf({ digest, status, reason }: SeedOutcome): string {
+  return JSON.stringify([digest, status, reason]);
+}
+
+function identityIn(folder: string): string | undefined {
+  const file = path.join(folder, IDENTITY_FILE);
+  if (existsSync(file)) return readFileSync(file, 'utf8');
+  // An output without an identity counts as another run.
+  return existsSync(path.join(folder, OUTPUT_FILE)) ? '' : undefined;
+}
+
 /** Returns the folder in which a run's output is saved. */
-function savedRunFolder(test: CourseTest, seed: string, root?: string): string {
-  return runFolder(`test/${test.folder}/${test.name}`, seed, root);
+function savedRunFolder(test: CourseTest, outcome: SeedOutcome, root?: string): string {
+  const usual = runFolder(`test/${test.folder}/${test.name}`, outcome.seed, root);
+  return failureFolder(usual, identityOf(outcome), identityIn);
 }
 
 /** Copies a run's output, and the visualizations that the tester wrote, to a permanent folder. */
-function saveRun(source: string, test: CourseTest, target: string): void {
+function saveRun(source: string, test: CourseTest, outcome: SeedOutcome, target: string): void {
   orFileError(target, () => rmSync(target, { recursive: true, force: true }));
   prepareFolder(target);
+  writeFileSync(path.join(target, IDENTITY_FILE), identityOf(outcome));
   saveOutput(path.join(source, OUTPUT_FILE), path.join(target, OUTPUT_FILE));
   const cwd = path.join(source, 'src', test.folder);
   for (const name of readdirSync(cwd).filter((file) => file.endsWith('.html'))) {
@@ -203,8 +222,12 @@ export class FailureRecorder {
     const races = (outcome.races ?? []).filter((race) => !this.reportedRaces.has(raceKey(race)));
     if (!isFirst && races.length === 0) return;
     for (const race of races) this.reportedRaces.add(raceKey(race));
-    const folder = savedRunFolder(test, outcome.seed, this.root);
-    const isSaved = fillRunFolder(folder, () => saveRun(source, test, folder), this.output);
+    const folder = savedRunFolder(test, outcome, this.root);
+    const isSaved = fillRunFolder(
+      folder,
+      () => saveRun(source, test, outcome, folder),
+      this.output,
+    );
     const others = races.map(describeRace).filter((line) => !isFirst || line !== outcome.reason);
     const output = `Output: ${isSaved ? path.join(folder, OUTPUT_FILE) : 'could not be saved'}`;
     if (!isFirst) {

@@ -49,13 +49,8 @@ export class Fairness {
   }
 
   /** Returns false if a plan is unfair whatever its run shows. */
-  async mayTry(plan: Plan): Promise<boolean> {
-    const broken = this.brokenBy(plan);
-    if (broken.length === 0) return true;
-    // Faultlab's own generators draw the entries of a built-in plan, but not those of its script.
-    const isScripted = broken.some((name) => plan.skipped?.includes(name));
-    if (this.premises?.isBuiltIn !== true || isScripted) return false;
-    return this.isOfTimeLimit || (await this.hasReference());
+  mayTry(plan: Plan): boolean {
+    return this.brokenBy(plan).length === 0;
   }
 
   /** Returns true if the failure of a plan that may be tried counts against the code. */
@@ -131,8 +126,8 @@ export class Fairness {
     }
     // The bug needs no fault. A client may wait for another client's operation, so all must stay.
     if (this.isOfTimeLimit) return false;
-    // The checks of a built-in scenario accept any operations, so an edited lab is to blame.
-    if (this.premises?.isBuiltIn === true && this.hasAllSteps(plan)) return true;
+    // These checks accept any operations, so the code is to blame.
+    if (this.premises?.isOpen === true && this.hasAllSteps(plan)) return true;
     // A script that fails without any workload relies on its workload.
     const clients = original.clients.map((client) => ({ ...client, intents: [] }));
     const idle = { ...skipping(original, failed.injected?.steps), clients };

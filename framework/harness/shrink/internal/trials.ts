@@ -104,7 +104,7 @@ export class Trials {
     if (this.hasGivenUp) return false;
     const text = plainJson(plan);
     if (!this.known.has(text)) {
-      if (!(await this.fairness.mayTry(plan)) || !this.mayRun()) return false;
+      if (!this.fairness.mayTry(plan) || !this.mayRun()) return false;
       const found = await this.reproduce(plan, maxEvents);
       this.known.set(text, found);
       this.options.seen(plan, found, this.runs);

@@ -20,6 +20,8 @@ import { unlessClosed } from '../../../../../framework/loader/workers/node-worke
 import { TestRunner } from '../../../running/test-runner.ts';
 import { explanationOf } from '../../../../../framework/report/store/node-explained-failure.ts';
 import { smallerRun } from '../../../../../framework/report/store/node-smaller-run.ts';
+import { identityOf } from '../../../../../framework/definitions/judge/result.ts';
+import { hashedFolder } from '../../../../../framework/report/store/node-saved-failures.ts';
 import { runFolder } from '../../../../../framework/report/store/node-output-folder.ts';
 import { keptFolder } from '../../../../../tools/grade/class/kept.ts';
 import { textWidth } from '../../../../../framework/report/text/node-width.ts';
@@ -136,7 +138,8 @@ class Round {
     if (obstacle.kind !== 'failed') return;
     screen.show({ status: 'Explaining the failure' });
     const runs = await runner.open(test.scenario, runOptionsOf(job, job.file, test));
-    const folder = runFolder(runs.info.name, obstacle.result.seed, keptFolder(job.name));
+    const usual = runFolder(runs.info.name, obstacle.result.seed, keptFolder(job.name));
+    const folder = hashedFolder(usual, identityOf(obstacle.result));
     const shrinking = { interrupted: this.outdated };
     const smaller =
       job.shrinks === true ? await smallerRun(runs, obstacle, folder, shrinking) : undefined;
