@@ -89,6 +89,14 @@ addBenchmark(
   'count the known bugs that a property finds',
   () => import('./properties.ts'),
 );
+addBenchmark('failures', 'time the way from a bug to its report', () => import('./failures.ts'))
+  .argument('[bugs...]', 'known bugs such as R12, or labs such as raft (default: all)')
+  .option(
+    '--mutants <n>',
+    'number of mutants (default: 12, or none with bugs)',
+    parsePositiveInteger,
+  )
+  .option('--baseline <folder>', 'compare with a built checkout of another version');
 addBenchmark('gallery', 'measure the search on published bugs', () => import('./gallery.ts'))
   .argument('[protocols...]', 'names from examples/gallery (default: all)')
   .option('--attempts <n>', 'number of searches per protocol', parsePositiveInteger, 10)

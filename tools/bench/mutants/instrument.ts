@@ -14,6 +14,13 @@ export interface Mutant {
    * `isQuorum: 2 * servers > size -> >=` replaces `>` with `>=`.
    */
   readonly name: string;
+  /** The range of the source that the mutant replaces, and the code that replaces it. */
+  readonly edit: { readonly start: number; readonly end: number; readonly code: string };
+}
+
+/** Returns a source with one mutant and no instrumentation, as a user could have written it. */
+export function mutatedSource(source: string, { edit }: Mutant): string {
+  return source.slice(0, edit.start) + edit.code + source.slice(edit.end);
 }
 
 /**
@@ -44,26 +51,34 @@ export function instrument(file: string, source: string, mutants: Mutant[]): str
   function written(node: Node, parent: Node | undefined, outer: string): string {
     const within = functionName(node) ?? outer;
     const inner = (child: Node): string => written(child, node, within);
-    const choice = (right: string, wrong: Readonly<Record<string, string>>): string => {
+    const choice = (
+      right: string,
+      wrong: TwoValues['wrong'],
+      plain: (is: string) => string,
+    ): string => {
       const id = mutants.length;
       const line = source.slice(0, node.start).split('\n').length;
       const was = sourceText(node).replaceAll(/\s+/g, ' ');
-      for (const how of Object.keys(wrong)) {
-        mutants.push({ file, line, name: `${within}: ${was} -> ${how}` });
+      for (const [how, value] of Object.entries(wrong)) {
+        const edit = { start: node.start, end: node.end, code: plain(value) };
+        mutants.push({ file, line, name: `${within}: ${was} -> ${how}`, edit });
       }
       return `$choose(${id}, ${right}, ${Object.values(wrong).join(', ')})`;
     };
 
     // Do not mutate arithmetic in template strings, because it only affects messages.
     const two = parent?.type === 'TemplateLiteral' ? undefined : ofTwoValues(node);
+    const withOperands = (is: string): string =>
+      `(${is.replaceAll(/\b[ab]\b/g, (name) => `(${sourceText(two!.values[name === 'a' ? 0 : 1]!)})`)})`;
     let text =
       two === undefined
         ? spliced(source, node, inner)
-        : `((a, b) => ${choice(two.right, two.wrong)})(${two.values.map(inner).join(', ')})`;
+        : `((a, b) => ${choice(two.right, two.wrong, withOperands)})(${two.values.map(inner).join(', ')})`;
     const fixed = fixedValues(node, parent);
-    if (fixed.length > 0) text = choice(text, Object.fromEntries(fixed.map((is) => [is, is])));
+    if (fixed.length > 0)
+      text = choice(text, Object.fromEntries(fixed.map((is) => [is, is])), String);
     if (node.type === 'ExpressionStatement' && !text.startsWith('super(')) {
-      text = `{ if (${choice('true', { 'left out': 'false' })}) ${text} }`;
+      text = `{ if (${choice('true', { 'left out': 'false' }, () => '{}')}) ${text} }`;
     }
     const isTurn = parent !== undefined && LOOPS.has(parent.type) && part(parent, 'body') === node;
     return isTurn ? `{ $turn(); ${text} }` : text;

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import { packageFile } from '../../../framework/common/node-package-file.ts';
 import { MutantTester } from './mutant-tester.ts';
-import { instrument, type Mutant } from './instrument.ts';
+import { instrument, mutatedSource, type Mutant } from './instrument.ts';
 import { rules, systems } from './subjects.ts';
 import { survivors } from './survivors.ts';
 
@@ -37,6 +37,21 @@ test('classifies mutants as caught, hung, unchanged or survived', async () => {
     'f: Math.min(n, 3) -> the first': 'unchanged',
     'f: Math.min(n, 3) -> the second': 'unchanged',
   });
+});
+
+test('writes each mutant as a source without instrumentation', () => {
+  const source = 'if (b < 3) n = Math.max(a, b);';
+  const mutants: Mutant[] = [];
+  instrument('a.js', source, mutants);
+
+  expect(mutants.map((mutant) => mutatedSource(source, mutant))).toEqual([
+    'if (((b) <= (3))) n = Math.max(a, b);',
+    'if (true) n = Math.max(a, b);',
+    'if (false) n = Math.max(a, b);',
+    'if (b < 3) n = ((a));',
+    'if (b < 3) n = ((b));',
+    'if (b < 3) {}',
+  ]);
 });
 
 test('throws if the unmutated code fails', async () => {
