@@ -27,6 +27,29 @@ export default defineScenario({
     });
   },
 });`,
+  'queue.scenario.ts': `import { defineScenario } from 'faultlab';
+async function turn(previous) {
+  await previous;
+}
+async function job(previous) {
+  await turn(previous);
+}
+export default defineScenario({
+  name: 'queue',
+  description: 'jobs run in turn',
+  setup(t) {
+    t.addNode('s0', (env) => {
+      let last = new Promise(() => {});
+      let raced = new Promise(() => {});
+      for (let i = 0; i < 50; i++) raced = turn(Promise.race([raced]));
+      const request = async () => await (last = job(last));
+      for (let i = 0; i < 500; i++) request();
+      const circular = (async () => await job(await null ?? circular))();
+      env.serve({ ask: () => new Promise(() => {}) });
+    });
+    t.addClient('c0', (env) => env.call('s0', 'ask', null));
+  },
+});`,
   'server.mjs': `import { EventEmitter, once } from 'node:events';
 import { createServer } from 'node:http';
 const jobs = new EventEmitter();
@@ -79,6 +102,18 @@ test('the report names the waiting lines of a Node.js program and of its client'
   expect(out).toMatch(/c1: jobs\.scenario\.ts:15\n +waits for a promise since/);
   expect(out).toMatch(/c2: jobs\.scenario\.ts:19\n +waits for a promise since/);
   expect(out).toContain('Polling: shop in server.mjs:12');
+});
+
+test('the report folds a queue of tasks, and lists tasks that await each other', async () => {
+  const { out } = await run('run queue.scenario.ts', { cwd });
+  const text = out.replaceAll('queue.scenario.ts', '').replaceAll(/\s+/g, ' ');
+
+  expect(text).toContain(
+    's0 (500 tasks): request :16 > job :6 (up to 500 calls) > turn :3 (up to 500 calls) > :13 waits for',
+  );
+  expect(text).toContain(`waits for ${'Promise.race of '.repeat(3)}a promise since`);
+  expect(text).toContain('s0: :18 > job :6 > turn :3 waits');
+  expect(out.split('\n').length).toBeLessThan(60);
 });
 
 test('the shown part of a long hang reaches the last printed line that is new', async () => {
