@@ -280,6 +280,13 @@ describe('levels', () => {
   });
 });
 
+test('a file with too many lines is refused before any of them is parsed', async () => {
+  const { code, err } = await check('long.jsonl', '{}\n'.repeat(2_000_001));
+
+  expect(err).toMatch(/^faultlab: long\.jsonl: line 2000001: more than 2000000 lines/);
+  expect(code).toBe(64);
+});
+
 test('--timeout ends a search, and the output says what made it expensive', async () => {
   const overlapping = Array.from({ length: 40 }, (_, id) => ({
     ...done(id, { op: 'add', delta: 2 * id }, {}),

@@ -49,10 +49,10 @@ export function* numberedLines(
 }
 
 /**
- * Makes the checks of {@link numberedLines} for a parser that does not read line by line.
+ * Makes the checks of {@link numberedLines} before a text is parsed.
  * @throws HistoryError if there are too many lines, or a line is too long or is not UTF-8
  */
-export function assertWithinLimits(text: string, isSkipped?: (line: string) => boolean): void {
+export function assertWithinLimits(text: Lines, isSkipped?: (line: string) => boolean): void {
   const lines = numberedLines(text, isSkipped);
   while (lines.next().done !== true);
 }

@@ -1,4 +1,5 @@
-import { startingWith } from '../../../porcupine-ts/formats/lines.ts';
+import { assertWithinLimits, startingWith } from '../../../porcupine-ts/formats/lines.ts';
+import { HistoryError } from '../../../porcupine-ts/history/history-error.ts';
 import { TextPieces, textPieces } from '../../../framework/common/node-read-text.ts';
 import { FileError } from '../../../framework/common/file-error.ts';
 import { UsageError } from '../../../framework/common/usage-error.ts';
@@ -20,14 +21,22 @@ export interface HistoryInput {
 
 /**
  * Opens a file, or standard input for `-`.
- * @throws UsageError, FileError if it cannot be read or is not text; iterating `lines` may also
- *   throw
+ * @throws UsageError, FileError if it cannot be read, is too long or is not text
  */
 export async function openHistory(file: string): Promise<HistoryInput> {
   const pieces = file === '-' ? [(await standardInput()).text(true)].values() : textPieces(file);
-  const first = pieces.next();
-  const start = first.done === true ? '' : first.value;
-  return { start, lines: startingWith([start], pieces) };
+  const head = [pieces.next(), pieces.next()].flatMap((one) =>
+    one.done === true ? [] : one.value,
+  );
+  const [start = ''] = head;
+  try {
+    // Counting lines is much faster than parsing them. Only a regular file has several chunks, so
+    // no pipe is read twice. The encoding is left to the parser, which knows the lines that it uses.
+    assertWithinLimits(head.length > 1 ? textPieces(file) : start, () => true);
+  } catch (error) {
+    throw error instanceof HistoryError ? new FileError(nameOfInput(file), error.message) : error;
+  }
+  return { start, lines: startingWith(head, pieces) };
 }
 
 /**

@@ -25,6 +25,9 @@ const MAX_TITLE_ROWS = 30;
 /** An operation needs at least a name, two times, and a value or a client. */
 const MIN_COLUMNS = 4;
 
+/** The limit of named columns. Even a short row becomes an object with a field for each. */
+const MAX_COLUMNS = 1000;
+
 /**
  * Rewrites a table with one JSON object per row, on the line on which the row starts. Rows above
  * the header and empty rows are skipped. Returns undefined if the text is not a table.
@@ -47,7 +50,8 @@ export function tableAsLines(content: string): string | undefined {
   const header = data[0]!.map((name) => name.trim());
   const isBlank = (row: readonly string[]): boolean => row.every((cell) => cell.trim() === '');
   const [damage] = errors;
-  const exact = VALUE_ROLES.flatMap((role) => candidatesFor(role, header));
+  const exact = new Set(VALUE_ROLES.flatMap((role) => candidatesFor(role, header)));
+  const named = [...header.entries()].filter(([, name]) => name !== '');
   const above = '\n'.repeat(countLineFeeds(text.slice(0, offset)));
   let line = above.length + 1;
   const lines = data.map((row, index) => {
@@ -56,7 +60,7 @@ export function tableAsLines(content: string): string | undefined {
     line += ends.length;
     if (damage !== undefined && index === (damage.row ?? 0))
       throw new HistoryError(QUOTE_PROBLEMS[damage.code] ?? damage.message, place);
-    if (index === 0) assertDistinct(header, place.line);
+    if (index === 0) assertColumns(header.filter(Boolean), place.line);
     if (index === 0 || isBlank(row)) return ends;
     if (index === data.length - 1 && header.slice(row.length).some(Boolean))
       throw new HistoryError(
@@ -68,8 +72,8 @@ export function tableAsLines(content: string): string | undefined {
       const problem = `column ${unnamed + 1} has the value ${shown(row[unnamed])} but no name`;
       throw new HistoryError(`${problem}. Name it in the header row, or remove it`, place);
     }
-    const texts = row.map((cell, column) => (exact.includes(header[column]!) ? cell : cell.trim()));
-    const cells = header.flatMap((name, column) => (name ? [[name, valueOf(texts[column])]] : []));
+    const texts = row.map((cell, column) => (exact.has(header[column]!) ? cell : cell.trim()));
+    const cells = named.map(([column, name]) => [name, valueOf(texts[column])]);
     return JSON.stringify(Object.fromEntries(cells)) + ends;
   });
   return above + lines.join('');
@@ -98,8 +102,8 @@ function withBlankRowsJoined(text: string, delimiter: string): string {
 /** Returns true if spaces surround a name in the header row, or a time. */
 function hasPadding([header = [], ...rows]: readonly (readonly string[])[]): boolean {
   const names = header.map((name) => name.trim());
-  const timeNames = [...candidatesFor('call', names), ...candidatesFor('return', names)];
-  const times = rows.flatMap((row) => row.filter((_, i) => timeNames.includes(names[i]!)));
+  const timeNames = new Set([...candidatesFor('call', names), ...candidatesFor('return', names)]);
+  const times = rows.flatMap((row) => row.filter((_, i) => timeNames.has(names[i]!)));
   return [...header, ...times].some((cell) => cell.trim() !== '' && cell.trim() !== cell);
 }
 
@@ -158,8 +162,12 @@ function firstRows(text: string, delimiter: string): { cells: string[]; line: nu
     });
 }
 
-function assertDistinct(header: readonly string[], line: number): void {
-  const twice = header.find((name, column) => name !== '' && header.indexOf(name) < column);
+function assertColumns(names: readonly string[], line: number): void {
+  if (names.length > MAX_COLUMNS) {
+    const problem = `the table has ${names.length} named columns, and the limit is ${MAX_COLUMNS}`;
+    throw new HistoryError(`${problem}. Remove those that the check does not need`, { line });
+  }
+  const twice = names.find((name, column) => names.indexOf(name) < column);
   if (twice !== undefined)
     throw new HistoryError(`two columns have the name ${shown(twice)}. Rename one`, { line });
 }

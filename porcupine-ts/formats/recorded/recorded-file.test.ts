@@ -380,6 +380,18 @@ describe('a table', () => {
     expect(() => check(HEADER + '\n'.repeat(2_000_001))).toThrow('more than 2000000 lines');
   });
 
+  test('may have any number of unnamed columns, and a thousand named ones', () => {
+    const wide = (names: readonly string[]): string =>
+      table('007').replace('\n', `,${names.join()}\n`);
+    const numbered = (length: number): string[] => Array.from({ length }, (_, i) => `x${i}`);
+
+    expect(check(wide(numbered(30_000).fill(''))).verdict).toBe('ok');
+    expect(check(wide(numbered(990))).verdict).toBe('ok');
+    expect(() => check(wide(numbered(30_000)))).toThrow(
+      /has 300\d\d named columns.* limit is 1000/,
+    );
+  });
+
   test('may have versions', () => {
     const rows = 'call,return,op,key,value,version,err\n0,1,put,k,7,0,OK\n2,3,get,k,7,';
     expect([1, 2].map((one) => check(`${rows}${one},OK`).verdict)).toEqual(['ok', 'illegal']);
