@@ -64,6 +64,20 @@ test('a slow run prints its progress', async () => {
   }
 });
 
+test('a slow experiment says since when its clients have been stuck', async () => {
+  const env = { FAULTLAB_SLOW_MS: '1000' };
+  const { child, done } = start('run kvraft --time 1h --crash all@2s..50m', { cwd, env });
+  try {
+    const [line] = await Promise.race([once(child.stderr!, 'data'), done.then(({ out }) => [out])]);
+    expect(line).toMatch(
+      /of --time, c\d has waited since [12]\.\d s, the longest of \d clients; limit \S+ s \(--timeout /,
+    );
+  } finally {
+    child.kill();
+    await done;
+  }
+});
+
 test('a long run prints its share of --time, and Ctrl-C prints how to repeat it', async () => {
   const words = 'kvraft --time 1h --rate 1 --loss 0';
   const env = { FAULTLAB_SLOW_MS: '300' };

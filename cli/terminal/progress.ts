@@ -12,7 +12,7 @@ const SILENCE_MS = 1000;
 const REDRAW_MS = 100;
 
 /** The time between two progress lines of a long command whose stderr is not a terminal, in ms. */
-const PIPED_PROGRESS_MS = 10_000;
+const PIPED_PROGRESS_MS = 5000;
 
 /** The text of a progress line. A function is called again whenever the line is repeated. */
 type Status = string | (() => string);

@@ -31,10 +31,10 @@ test.each([
     const reporter = together(create());
 
     reporter.onGradeStart({ name: 'labs', labs: [] as readonly string[] } as GradeJob);
-    expect(linesWithin(10_000)).toEqual(['running: loading labs (for 10 s)\n']);
+    expect(linesWithin(5000)).toEqual(['running: loading labs (for 5 s)\n']);
     reporter.onStep('TestBackup3B');
-    const step = expect.stringMatching(/^running: .*TestBackup3B \(for [12]0 s\)\n$/);
-    expect(linesWithin(20_000)).toEqual([step, step]);
+    const step = expect.stringMatching(/^running: .*TestBackup3B \(for (5|10) s\)\n$/);
+    expect(linesWithin(10_000)).toEqual([step, step]);
     reporter.onGradeEnd(unloadable('labs', 'does not compile'));
     expect(linesWithin(60_000)).toEqual([]);
   },
@@ -45,16 +45,16 @@ test('the estimate for a class counts down in whole seconds, until it is exceede
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const reporter = together(classReporter(['anna', 'ben']));
   reporter.onGradeStart({ name: 'anna' } as GradeJob);
-  vi.advanceTimersByTime(25_608);
+  vi.advanceTimersByTime(12_608);
   write.mockClear();
   reporter.onGradeEnd({ ...unloadable('anna', ''), error: undefined, runs: 1 });
   reporter.onGradeStart({ name: 'ben' } as GradeJob);
-  vi.advanceTimersByTime(30_000);
+  vi.advanceTimersByTime(15_000);
 
   expect(write.mock.calls.flat()).toEqual([
-    'about 26 s for 1 more submission\n',
-    'running: loading ben  about 16 s left in total (for 10 s)\n',
-    'running: loading ben  about 6 s left in total (for 20 s)\n',
-    'running: loading ben (for 30 s)\n',
+    'about 13 s for 1 more submission\n',
+    'running: loading ben  about 8 s left in total (for 5 s)\n',
+    'running: loading ben  about 3 s left in total (for 10 s)\n',
+    'running: loading ben (for 15 s)\n',
   ]);
 });

@@ -12,7 +12,7 @@ export interface Limits {
   readonly hangMs?: number | undefined;
   /** Limit of a worker's heap plus external memory, such as typed arrays, in MB. Default: 2048. */
   readonly memoryMb?: number | undefined;
-  /** CPU time in ms between two calls of `onSlowRun`. Default: 10,000. */
+  /** CPU time in ms between two calls of `onSlowRun`. Default: 5,000. */
   readonly slowMs?: number | undefined;
   /** Receives the progress of a run that takes long. */
   readonly onSlowRun?: ((run: SlowRun) => void) | undefined;
@@ -31,7 +31,7 @@ export interface SlowRun extends LastSeen {
 export const HEAP_LIMIT_MB = 4096;
 
 /** The default of {@link Limits.slowMs}. */
-const SLOW_MS = 10_000;
+const SLOW_MS = 5000;
 
 /** Minimum time between two memory measurements, in ms. Each one pauses the worker briefly. */
 const MEMORY_PAUSE_MS = 1000;
