@@ -66,6 +66,7 @@ export const tests3A: readonly OfficialTest[] = [
       for (let round = 0; round < 9; round++) {
         // The same server may be picked more than once.
         const cut = [0, 1, 2].map(() => official.random.below(cluster.size));
+        if (cluster.t.skips(`round ${round + 1}`)) continue;
         for (const i of cut) cluster.disconnect(i);
         await official.checkOneLeader();
         for (const i of cut) cluster.connect(i);

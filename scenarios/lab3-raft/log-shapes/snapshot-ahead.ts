@@ -42,12 +42,14 @@ class SnapshotRacer {
 
   async run(): Promise<void> {
     await this.director.catchUp();
-    for (let i = 0; i < ROUNDS; i++) await this.round((pair) => this.compactAhead(pair));
-    await this.round((pair) => this.reorderSnapshots(pair));
-    await this.round((pair) => this.overtakeService(pair));
+    for (let i = 0; i < ROUNDS; i++)
+      await this.round(`compaction ${i + 1}`, (pair) => this.compactAhead(pair));
+    await this.round('reordered snapshots', (pair) => this.reorderSnapshots(pair));
+    await this.round('a late service', (pair) => this.overtakeService(pair));
   }
 
-  private async round(disturb: (pair: Pair) => Promise<void>): Promise<void> {
+  private async round(name: string, disturb: (pair: Pair) => Promise<void>): Promise<void> {
+    if (this.cluster.t.skips(name)) return;
     const leader = await this.director.leader();
     const follower = (leader + this.random.between(1, 2)) % this.cluster.size;
     await disturb({ leader, follower });

@@ -48,8 +48,9 @@ function givenUp(row: GivenUp): Scenario {
     brokenAssumptions: brokenFixedTiming,
     layers: rsmLayers,
     setup: (t) => new RsmCluster(t, maxRaftState),
-    async run(_t, cluster) {
-      for (let round = 0; round < ROUNDS; round++) await goRound(cluster, round, row);
+    async run(t, cluster) {
+      for (let round = 0; round < ROUNDS; round++)
+        if (!t.skips(`round ${round + 1}`)) await goRound(cluster, round, row);
     },
   });
 }

@@ -34,7 +34,7 @@ interface Operations<Read> {
 
 /** Deposes a group's leader in the middle of a put, several times. */
 export async function deposeDuringPuts<Read>(
-  t: Pick<Tester<unknown, unknown>, 'world' | 'sleep' | 'inTime' | 'expectDone'>,
+  t: Pick<Tester<unknown, unknown>, 'world' | 'sleep' | 'inTime' | 'expectDone' | 'skips'>,
   group: Pick<ScriptRun['replicas'], 'ids' | 'leader'>,
   operations: Operations<Read>,
 ): Promise<void> {
@@ -70,7 +70,7 @@ export async function deposeDuringPuts<Read>(
     await operations.get();
   };
   for (const [i, way] of ROUNDS.entries()) {
-    await expectServed(t, round(`value ${i}`, way));
+    if (!t.skips(`deposed put ${i + 1}`)) await expectServed(t, round(`value ${i}`, way));
   }
 }
 

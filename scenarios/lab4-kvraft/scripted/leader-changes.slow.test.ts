@@ -5,6 +5,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { makePlan } from '../../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../../framework/harness/run/node-host.ts';
+import { shrink } from '../../../framework/harness/testing/shrink.ts';
 import { loadUserCode } from '../../../framework/loader/user-code/node-user-code.ts';
 import { userModules } from '../../node-catalogue.ts';
 import { type Change, withChanges } from '../../source-changes.ts';
@@ -116,3 +119,18 @@ test.each([
     expect([...verdicts]).toEqual([verdict]);
   },
 );
+
+test('a shrunk run loses the rounds before and after the one that a long lease fails', async () => {
+  const makeReplicatedKvServer = leasedKvServer({ ...leaseRules, leaseMs: 360 });
+  const implementation = { name: 'long lease', evaluate: () => ({ makeReplicatedKvServer }) };
+  const options = { host: nodeHost(), implementation, eventBudget: 30_000 };
+  const { before, after } = (await shrink(
+    kvLeaderChanges,
+    makePlan(kvLeaderChanges, '4'),
+    options,
+  ))!;
+
+  expect(before.scriptedSteps).toBe(14);
+  expect(after.scriptedSteps).toBeLessThanOrEqual(2);
+  expect(after.scriptedFaults).toBeLessThanOrEqual(14);
+});

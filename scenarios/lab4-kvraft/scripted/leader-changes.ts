@@ -106,10 +106,11 @@ class LeaderChanger {
   async attackLeases(): Promise<void> {
     const attacks = (this.run.t.clients[0]?.intents ?? []) as readonly Attack[];
     // Without a promise, `ambush` has already found any lease.
-    if (attacks.length === 0 || (await this.race(0))) return;
+    if (attacks.length === 0 || (await this.round('race at once', 0))) return;
     for (const attack of attacks) {
-      if (attack.op === 'restart') await this.race(0, { restartsVoter: true, ...attack });
-      else await this.searchForVote(attack.maxMs);
+      if (attack.op === 'search') await this.searchForVote(attack.maxMs);
+      else if (!this.run.t.skips('race after a restart'))
+        await this.race(0, { restartsVoter: true, ...attack });
     }
   }
 
@@ -118,9 +119,22 @@ class LeaderChanger {
     let [refusedMs, grantedMs] = [0, maxMs];
     for (let round = 0; round < SEARCH_ROUNDS; round++) {
       const waitMs = Math.round((refusedMs + grantedMs) / 2);
-      if (await this.race(waitMs)) grantedMs = waitMs;
+      if (await this.round(`race after ${waitMs} ms`, waitMs)) grantedMs = waitMs;
       else refusedMs = waitMs;
     }
+  }
+
+  /**
+   * Runs a race that shrinking may remove. Later races depend on its outcome, so the name of the
+   * step includes the outcome, and a skipped race still returns it.
+   */
+  private async round(name: string, waitMs: number): Promise<boolean> {
+    const { t } = this.run;
+    const stepOf = (hasWon: boolean): string => `${name}, which is ${hasWon ? 'won' : 'lost'}`;
+    const skipped = [true, false].find((hasWon) => t.plan.skipped?.includes(stepOf(hasWon)));
+    const hasWon = skipped ?? (await this.race(waitMs));
+    t.skips(stepOf(hasWon));
+    return hasWon;
   }
 
   /**

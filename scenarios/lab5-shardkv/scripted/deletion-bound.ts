@@ -38,6 +38,7 @@ export const deletionBound: ScriptedTest = {
     await checkSizes(run, gids);
     for (let round = 0; round < ROUNDS; round++) {
       for (const gid of gids) {
+        if (run.t.skips(`round ${round + 1} of group ${gid}`)) continue;
         await ctrler.leave(gid);
         await checkSizes(run, gids, gid);
         await ctrler.join(gid);
