@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { DEPOSITIONS, type Plan } from '../framework/definitions/define/plan.ts';
 import { makePlan } from '../framework/harness/run/make-plan.ts';
 import { throughTheLog } from '../kvsrv/index.ts';
+import { makeRaft, type MakeRaft } from '../raft/index.ts';
 import { runScenario } from '../tools/testing/index.ts';
 import { withGroup } from './lab5-shardkv/bugs/parts.ts';
 import { open, registry } from './testing/caught.ts';
@@ -32,6 +33,7 @@ test.each([
   ['raft/short-windows', 'R29', 1],
   ['kvraft/short-windows', 'K39', 1],
   ['kvraft/deposed-server', 'K11', 1],
+  ['kvraft/lost-leaders', 'K47', 1],
   ['shardkv/short-windows', 'S3', 5],
 ])('%s catches %s', async (name, bug, seed) => {
   const target = await open(name, bug);
@@ -51,6 +53,25 @@ test('shardkv/deposed-server catches a leader that reads its local state, as in 
   const scenario = registry.scenario('shardkv/deposed-server');
   await expectExposed(scenario.name, (plan) => runScenario(scenario, plan, { layers }));
 });
+
+test.each(['raft', 'kvraft', 'shardkv'])(
+  '%s/disk-errors catches a Raft that ignores a failed save',
+  async (lab) => {
+    const ignoring = (save: () => void): void => {
+      try {
+        save();
+      } catch {}
+    };
+    const careless: MakeRaft = (env, peers, me, persister, apply) => {
+      const save: typeof persister.save = (...args) => ignoring(() => persister.save(...args));
+      const append: typeof persister.append = (text) => ignoring(() => persister.append(text));
+      return makeRaft(env, peers, me, { ...persister, save, append }, apply);
+    };
+    const scenario = registry.scenario(`${lab}/disk-errors`);
+    const layers = { makeRaft: careless };
+    await expectExposed(scenario.name, (plan) => runScenario(scenario, plan, { layers }));
+  },
+);
 
 test('depositions that would outlast the fault phase are skipped and counted', async () => {
   const scenario = registry.scenario('kvraft/deposed-server');

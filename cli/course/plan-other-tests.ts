@@ -19,7 +19,7 @@ import { notWritten } from '../../framework/harness/sweep/other-tests.ts';
 import { someTests } from '../../framework/report/text/other-tests.ts';
 import { byPart, costOf } from '../../tools/grade/test-order.ts';
 import { unwrittenPart } from '../../framework/definitions/judge/run-failure.ts';
-import { resizedTests, ungradedTests } from './running/ungraded-tests.ts';
+import { resizedTests, testsForSolution, ungradedTests } from './running/ungraded-tests.ts';
 import { neededStubs, stubsByTest } from '../../tools/grade/solution/unwritten-parts.ts';
 import { OWN_SEEDS, type SweptPart } from '../../framework/definitions/files/other-tests.ts';
 import type { CodeInfo } from '../../framework/loader/user-code/code-info.ts';
@@ -82,12 +82,21 @@ export async function planOtherTests(runs: Runs): Promise<PlannedSweep> {
   const choosesScenario = isGo
     ? mayNotFitGo(main, own)
     : code?.sources?.some(({ imports }) => imports.includes('NotImplemented'));
-  if (choosesScenario !== true) return { runs, otherTests: { ...usual, code: code?.hash } };
+  const complete = (plan: OtherTestsPlan, reason: string | undefined): OtherTestsPlan => {
+    const { ungraded, skipped } = testsForSolution(
+      pack,
+      rest.ungraded,
+      isGo ? BEYOND_COURSE : reason,
+    );
+    return { ...plan, ungraded, skipped: [...plan.skipped, ...skipped], code: code?.hash };
+  };
+  if (choosesScenario !== true) return { runs, otherTests: complete(usual, undefined) };
   const { swept, opened, reasons } = await openWrittenTest(runs, own, packs);
   const tried = own.map(({ test, reason }) => ({ test, reason: reasons.get(test.name) ?? reason }));
+  const mainReason = tried.find(({ test }) => test.name === main)?.reason;
+  const otherTests = complete(otherTestsWithout(swept, tried, packs), mainReason);
   const parts = partsOf(own, swept);
-  const otherTests = { ...otherTestsWithout(swept, tried, packs), code: code?.hash, parts };
-  return { runs: opened, otherTests: { ...otherTests, isEmpty: swept === undefined } };
+  return { runs: opened, otherTests: { ...otherTests, parts, isEmpty: swept === undefined } };
 }
 
 /** Returns true if a lab in Go is half-finished, or its usual scenario does not apply to Go. */

@@ -12,6 +12,10 @@ const KV = "export { makeKvServer, makeKvClerk } from 'faultlab/kvsrv';\n";
 const FILES = {
   'no-lock.ts': KV,
   'bad-lock.ts': `${KV}export const makeLock = () => ({ async acquire() {}, async release() {} });`,
+  'careless.ts': `export { makeKvClerk, makeLock } from 'faultlab/kvsrv';
+    import { kvServer, serverPorts, serverRules } from 'faultlab/kvsrv';
+    function persist(...args) { try { serverPorts.persist(...args); } catch {} }
+    export const makeKvServer = kvServer(serverRules, { ...serverPorts, persist });`,
   'stub-lock.ts': `${KV}import { NotImplemented } from 'faultlab/sim';
     export function makeLock() { throw new NotImplemented('2'); }`,
 };
@@ -146,6 +150,12 @@ test("a sweep of a user's system names the variants that it leaves out", async (
 
   expect(out).toMatch(/not run [^]*\d+ tests because\s+--impl leaves out variants/);
   expect(out).toMatch(/^ {2}skipped [^]*craq\/chaos/m);
+});
+
+test('a sweep of a solution finds an ignored disk error, which no graded test does', async () => {
+  const { otherTests } = (await linesOf('sweep kv --impl careless.ts --count 12')).summary;
+
+  expect(otherTests!.failed).toEqual(['kv/disk-errors']);
 });
 
 test('a sweep of our own lab also runs its ungraded scenarios, and names the rest', async () => {

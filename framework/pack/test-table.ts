@@ -42,13 +42,14 @@ export interface TestOptions {
 /**
  * The ungraded scenarios that a sweep treats differently from the others, by name. A scenario gets
  * `seeds` per hundred seeds of the sweep if it alone reaches some code, even if it is unlisted.
- * `skippedAs` leaves a scenario out and says what it is, such as `a measurement`.
+ * With `isForSolutions`, a sweep of a user's solution runs it too, so it may need only what the
+ * lab's main scenario does. `skippedAs` leaves a scenario out and says what it is, such as `a measurement`.
  */
 export type UngradedTests = Readonly<
   Record<
     string,
-    | { readonly seeds: number; readonly skippedAs?: never }
-    | { readonly skippedAs: string; readonly seeds?: never }
+    | { readonly seeds: number; readonly isForSolutions?: true; readonly skippedAs?: never }
+    | { readonly skippedAs: string; readonly seeds?: never; readonly isForSolutions?: never }
   >
 >;
 

@@ -9,6 +9,7 @@ import type { ClientPlan, Decisions } from '../../framework/definitions/define/p
 import type { DrawStream } from '../../framework/definitions/define/scenario.ts';
 import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { targetsOf } from '../../sim/faults/target.ts';
+import { withLostLeaders, type LedCluster } from '../lost-leaders.ts';
 import type { Session } from './session.ts';
 
 /** The options of `withCluster` that put other work around the body. */
@@ -83,6 +84,19 @@ export interface ClusterRecipe<P = ClusterSize> {
    * the others act as before when shrinking removes one.
    */
   draw(stream: DrawStream, params: P): Pick<Decisions, 'faults' | 'clients'>;
+}
+
+/** One in this many clusters that run Raft loses its leaders, and has none of the other chaos. */
+const CLUSTERS_PER_LOST_LEADERS = 4;
+
+/** Returns a chaos plan, or sometimes one whose servers restart whenever their leader is lost. */
+export function orLostLeaders(
+  stream: DrawStream,
+  chaos: Partial<Decisions>,
+  cluster: LedCluster,
+): Partial<Decisions> {
+  const isChosen = stream('loses leaders').chance(1, CLUSTERS_PER_LOST_LEADERS);
+  return isChosen ? withLostLeaders(stream, PHASES, chaos, cluster) : chaos;
 }
 
 /**

@@ -241,6 +241,18 @@ const cases: BrokenCase[] = [
     class: 'liveness' as const,
     seeds: 10,
   })),
+  {
+    broken: 'a worker that ignores a failed write',
+    scenario: 'mapreduce/disk-errors',
+    layers: ports({
+      async keep(env, output, buckets) {
+        await workerPorts.keep(env, output, new Map());
+        await workerPorts.keep(env, output, buckets).catch(() => {});
+      },
+    }),
+    check: OUTPUT,
+    seeds: 10,
+  },
   { broken: 'workers that exit early', scenario: 'mapreduce/chaos', layers: lazy, check: LEAVES },
   ...['chaos-shared', 'chaos-local', 'power-cuts', 'moved-outputs'].flatMap(
     (name): BrokenCase[] => {

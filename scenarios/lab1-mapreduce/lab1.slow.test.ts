@@ -33,6 +33,7 @@ const ACTIVITY: Readonly<Record<string, Least>> = {
   'mapreduce/power-cuts': { crashes: 6, 'maps done again': 3, outputs: 23 },
   'mapreduce/moved-outputs': { crashes: 15, 'maps done again': 30, outputs: 145 },
   'mapreduce/short-windows': { crashes: 100, 'maps done again': 25, outputs: 47 },
+  'mapreduce/disk-errors': { crashes: 40, 'maps done again': 20, outputs: 45 },
   'mapreduce/chaos': { crashes: 5, 'map attempts': 40, outputs: 40 },
   // The minimum for `outputs` is slightly below the number of output files, because a file is not
   // counted if its worker crashes after the commit but before it receives the reply.

@@ -27,6 +27,7 @@ export const gradedTests: readonly TestRow[] = [
 ];
 
 export const ungradedTests: UngradedTests = {
+  'mapreduce/disk-errors': { seeds: 10, isForSolutions: true },
   'mapreduce/known-output': { seeds: 20 },
   'mapreduce/power-cuts': { seeds: 10 },
   'mapreduce/cluster-sort': { skippedAs: 'a measurement' },

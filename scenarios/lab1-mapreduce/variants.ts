@@ -1,5 +1,5 @@
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
-import { type LabCluster, shortWindows } from '../standard-variants.ts';
+import { diskErrors, type LabCluster, shortWindows } from '../standard-variants.ts';
 import type { ChaosParams } from './chaos-plan.ts';
 import { mapReduceChaos } from './chaos.ts';
 import { workerIds } from './cluster.ts';
@@ -10,5 +10,8 @@ const lab: LabCluster<ChaosParams> = {
   isClerk: () => false,
 };
 
-/** The standard scenarios of the systems that apply to lab 1. */
-export const variants: readonly Scenario[] = [shortWindows(lab)];
+/** The variants of lab 1's chaos. Only the errors of a worker's own disk must be survived. */
+export const variants: readonly Scenario[] = [
+  shortWindows(lab),
+  diskErrors({ ...lab, chaos: mapReduceChaos('local') }),
+];

@@ -285,6 +285,22 @@ const kvCases: readonly BrokenCase<Partial<KvLayers>>[] = [
     seeds: 20,
   },
   {
+    broken: 'a server that ignores a failed write',
+    scenario: 'kv/disk-errors',
+    layers: {
+      makeKvServer: kvServer(serverRules, {
+        ...serverPorts,
+        persist(...args) {
+          try {
+            serverPorts.persist(...args);
+          } catch {}
+        },
+      }),
+    },
+    check: 'the history is linearizable',
+    seeds: 10,
+  },
+  {
     broken: 'a clerk that waits forever for a lost reply',
     scenario: 'kv/chaos',
     layers: patient,

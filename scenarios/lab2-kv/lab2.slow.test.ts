@@ -36,6 +36,7 @@ const ACTIVITY: Readonly<Record<string, Least>> = {
   'kv/chaos': { operations: 375, ErrMaybe: 5, crashes: 1, lost: 50, late: 1, OK: 50 },
   'kv/in-memory': { operations: 375, ErrMaybe: 5, lost: 50, OK: 50 },
   'kv/crash-points': { operations: 375, ErrMaybe: 5, crashes: 12, OK: 50 },
+  'kv/disk-errors': { operations: 375, ErrMaybe: 5, crashes: 10, OK: 50 },
   'lock/in-memory': { operations: 125, acquired: 62, lost: 50 },
   'lock/chaos': { operations: 125, acquired: 62, crashes: 1, lost: 50, late: 1 },
 };

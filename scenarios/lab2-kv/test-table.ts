@@ -1,4 +1,4 @@
-import type { TestRow } from '../../framework/pack/test-table.ts';
+import type { TestRow, UngradedTests } from '../../framework/pack/test-table.ts';
 
 /** The tests that grade lab 2, starting with the course's. The course added the lock in 2025. */
 export const gradedTests: readonly TestRow[] = [
@@ -28,3 +28,7 @@ export const gradedTests: readonly TestRow[] = [
   ['kv/chaos', '2', 5, 'scored', { goScenarios: ['kv/in-memory'] }],
   ['kv/crash-points', '2', 5, 'none'],
 ];
+
+export const ungradedTests: UngradedTests = {
+  'kv/disk-errors': { seeds: 10, isForSolutions: true },
+};

@@ -2,6 +2,7 @@
 import {
   asNeighbours,
   NEIGHBOUR_PREFIX,
+  orLostLeaders,
   PHASES,
   RECIPE_MS,
   type ClusterRecipe,
@@ -29,7 +30,8 @@ export const raftRecipe: ClusterRecipe<ClusterSize & Pick<ChaosParams, 'servers'
   },
   draw(stream, { servers, storage, neighbours = 0 }) {
     const work = { clients: Math.max(neighbours, NEIGHBOURS), operations: 30, thinkMs: 150 };
-    return asNeighbours(drawRaftChaos(stream, { ...PHASES, ...work, servers, storage }));
+    const chaos = drawRaftChaos(stream, { ...PHASES, ...work, servers, storage });
+    return asNeighbours(orLostLeaders(stream, chaos, { isClerk: () => false }));
   },
 };
 

@@ -88,6 +88,8 @@ export const gradedTests: readonly TestRow[] = [
 ];
 
 export const ungradedTests: UngradedTests = {
+  'raft/lost-leaders': { seeds: 10, isForSolutions: true },
+  'raft/disk-errors': { seeds: 10, isForSolutions: true },
   'raft/chaos-disk-5': { seeds: 15 },
   'raft/everything-5': { seeds: 15 },
   'raft/stale-disk': { seeds: 10 },

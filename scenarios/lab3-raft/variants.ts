@@ -1,5 +1,5 @@
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
-import { type LabCluster, shortWindows } from '../standard-variants.ts';
+import { diskErrors, type LabCluster, lostLeaders, shortWindows } from '../standard-variants.ts';
 import type { ChaosParams } from './chaos/chaos-plan.ts';
 import { raftChaos } from './chaos/chaos.ts';
 import { serverIds } from './cluster.ts';
@@ -11,5 +11,9 @@ const lab: LabCluster<ChaosParams> = {
   isClerk: () => false,
 };
 
-/** The standard scenarios of the systems that apply to lab 3. */
-export const variants: readonly Scenario[] = [shortWindows(lab, { thinkMs: 300 })];
+/** The variants of lab 3's chaos. */
+export const variants: readonly Scenario[] = [
+  shortWindows(lab, { thinkMs: 300 }),
+  lostLeaders(lab),
+  diskErrors(lab),
+];

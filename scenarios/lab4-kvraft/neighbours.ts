@@ -3,6 +3,7 @@ import type { KeyedWork } from '../../framework/authoring/workload/keyed.ts';
 import type { LoadParams } from '../../framework/definitions/define/follow-faults.ts';
 import {
   asNeighbours,
+  orLostLeaders,
   PHASES,
   RECIPE_MS,
   type ClusterRecipe,
@@ -31,7 +32,8 @@ export const kvRaftRecipe: ClusterRecipe<ClusterSize & StorageParams & { servers
   draw(stream, { servers, storage, neighbours = 0 }) {
     const keys = neighbourKeys(stream('keys of neighbours').pick(KEYS));
     const sizes = { servers, storage, keys, clients: Math.max(neighbours, WITH_HOLDERS) };
-    const plan = drawKvRaftChaos(stream, { ...PHASES, ...WORK, ...sizes });
+    const chaos = drawKvRaftChaos(stream, { ...PHASES, ...WORK, ...sizes });
+    const plan = orLostLeaders(stream, chaos, { isClerk: () => true });
     return withLockHolders(stream, asNeighbours(plan), 4);
   },
 };

@@ -66,5 +66,7 @@ export const gradedTests: readonly TestRow[] = [
 ];
 
 export const ungradedTests: UngradedTests = {
+  'kvraft/lost-leaders': { seeds: 10, isForSolutions: true },
+  'kvraft/disk-errors': { seeds: 10, isForSolutions: true },
   'kvraft/everything-5': { seeds: 10 },
 };

@@ -1,5 +1,12 @@
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
-import { deposedServer, type LabCluster, shortWindows, STEADY_LOAD } from '../standard-variants.ts';
+import {
+  deposedServer,
+  diskErrors,
+  type LabCluster,
+  lostLeaders,
+  shortWindows,
+  STEADY_LOAD,
+} from '../standard-variants.ts';
 import { serverIds } from '../lab3-raft/cluster.ts';
 import type { ChaosParams } from './chaos/chaos-plan.ts';
 import { kvRaftChaos } from './chaos/chaos.ts';
@@ -10,8 +17,10 @@ const lab: LabCluster<ChaosParams> = {
   isClerk: () => true,
 };
 
-/** The standard scenarios of the systems that apply to lab 4. */
+/** The variants of lab 4's chaos. */
 export const variants: readonly Scenario[] = [
   shortWindows(lab, { ...STEADY_LOAD, thinkMs: 60 }),
   deposedServer(lab, { ...STEADY_LOAD, servers: 5 }),
+  lostLeaders(lab, { ...STEADY_LOAD, clients: 3, keys: 3 }),
+  diskErrors(lab),
 ];

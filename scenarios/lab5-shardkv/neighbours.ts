@@ -7,6 +7,7 @@ import {
   asNeighbours,
   isOver,
   NEIGHBOUR_PREFIX,
+  orLostLeaders,
   PHASES,
   RECIPE_MS,
   type ClusterRecipe,
@@ -17,7 +18,7 @@ import { neighbourKeys, PLAIN_NEIGHBOURS } from '../lab2-kv/neighbours.ts';
 import type { StorageParams } from '../lab3-raft/chaos/chaos-plan.ts';
 import { MAX_RAFT_STATE } from '../lab4-kvraft/chaos/chaos-plan.ts';
 import { WORK } from '../lab4-kvraft/neighbours.ts';
-import { drawShardChaos, isCtrler, STORE_LEADER } from './chaos-plan.ts';
+import { drawShardChaos, groupNames, isCtrler, STORE_LEADER } from './chaos-plan.ts';
 import { STORE_SERVER, type ShardCluster } from './cluster.ts';
 import { changeIntent, Changes, runCtrler } from './random-ctrler.ts';
 import type { ScriptedCtrler } from './scripted.ts';
@@ -40,15 +41,17 @@ export const shardRecipe: ClusterRecipe<Params> = {
     maxRaftState: MAX_RAFT_STATE,
   },
   draw(stream, { servers, groups, shards, storage, neighbours = 0, controllers = 0 }) {
-    const plan = drawShardChaos(stream, {
+    const chaos = drawShardChaos(stream, {
       ...PHASES,
       ...WORK,
       ...{ servers, groups, storage, keys: neighbourKeys(30) },
       clients: Math.max(neighbours, WITH_LARGE_VALUES),
       ctrlers: Math.max(controllers, MAX_CTRLERS),
     });
-    const { faults, clients } = asNeighbours(plan, (selector) =>
-      selector === STORE_LEADER ? STORE_SERVER : `g${selector.split(' ').at(-1)}.leader`,
+    // The neighbours stay busy while shards move, which is when this lab's bugs show.
+    const cluster = { groups: groupNames({ groups, servers }), isClerk: () => false };
+    const { faults, clients } = asNeighbours(orLostLeaders(stream, chaos, cluster), (selector) =>
+      selector === STORE_LEADER ? STORE_SERVER : selector.replace(/.* group (\d+)$/, 'g$1.leader'),
     );
     return {
       faults,

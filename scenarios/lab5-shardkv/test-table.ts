@@ -81,6 +81,8 @@ export const gradedTests: readonly TestRow[] = [
 ];
 
 export const ungradedTests: UngradedTests = {
+  'shardkv/lost-leaders': { seeds: 10, isForSolutions: true },
+  'shardkv/disk-errors': { seeds: 10, isForSolutions: true },
   'shardkv/long-shard': { seeds: 10 },
   'shardkv/scale': { skippedAs: 'very long' },
 };

@@ -1,6 +1,13 @@
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
-import { deposedServer, type LabCluster, shortWindows, STEADY_LOAD } from '../standard-variants.ts';
-import { type ChaosParams, isCtrler, serversByGroup } from './chaos-plan.ts';
+import {
+  deposedServer,
+  diskErrors,
+  type LabCluster,
+  lostLeaders,
+  shortWindows,
+  STEADY_LOAD,
+} from '../standard-variants.ts';
+import { type ChaosParams, groupNames, isCtrler, serversByGroup } from './chaos-plan.ts';
 import { shardChaos } from './chaos.ts';
 
 const lab: LabCluster<ChaosParams> = {
@@ -9,8 +16,10 @@ const lab: LabCluster<ChaosParams> = {
   isClerk: (client) => !isCtrler(client),
 };
 
-/** The standard scenarios of the systems that apply to lab 5. */
+/** The variants of lab 5's chaos. */
 export const variants: readonly Scenario[] = [
   shortWindows(lab, { ...STEADY_LOAD, clients: 4 }),
   deposedServer(lab, { ...STEADY_LOAD, ctrlers: 1 }),
+  lostLeaders(lab, { ...STEADY_LOAD, clients: 4, ctrlers: 1 }, groupNames),
+  diskErrors(lab),
 ];

@@ -1,4 +1,4 @@
-/** Chooses the scenarios that test the parts of our labs and systems that no student writes. */
+/** Chooses the scenarios of a lab or system that a sweep runs, although no grade scores them. */
 import type { Pack } from '../../../framework/pack/pack.ts';
 import type { UngradedTest } from '../../running/other-tests.ts';
 import type { SkippedTest } from '../../../framework/definitions/files/other-tests.ts';
@@ -42,4 +42,18 @@ export function ungradedTests(
       return kind === undefined ? [] : { test, reason: `${test} is ${kind}` };
     }),
   };
+}
+
+/**
+ * Returns those of a lab's ungraded tests that also apply to a user's solution.
+ * @param reason why they cannot run, if the solution does not fit the lab's main scenario
+ */
+export function testsForSolution(
+  { ungradedTests: table = {} }: Pack,
+  tests: readonly UngradedTest[],
+  reason: string | undefined,
+): ReturnType<typeof ungradedTests> {
+  const own = tests.filter(({ name }) => table[name]?.isForSolutions === true);
+  if (reason === undefined) return { ungraded: own, skipped: [] };
+  return { ungraded: [], skipped: own.map(({ name }) => ({ test: name, reason })) };
 }
