@@ -1,4 +1,5 @@
 import type { Command, Option } from 'commander';
+import { RULES } from '../../framework/definitions/define/rules.ts';
 import { schedules } from '../../framework/definitions/define/world-choices.ts';
 import { packs } from '../../scenarios/loaded-packs.ts';
 import { labsAndParts, suiteOf } from '../../scenarios/suite.ts';
@@ -18,6 +19,7 @@ const bugIds = (): string[] => packs.flatMap((pack) => pack.bugs.map(({ id }) =>
 
 /** The completions for the values of options that have no fixed list of choices. */
 const VALUES: Readonly<Record<string, () => readonly string[]>> = {
+  '--allow': () => Object.keys(RULES),
   '--bug': bugIds,
   '--scenario': scenarios,
   '--profile': () => [...profiles.keys()],

@@ -2,8 +2,11 @@
  * Sends each topic of a demand through every entrance that can have it, once with a program that
  * lacks what it has asked for, and once with the closest correct program.
  */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { TOPICS, type Topic } from '../../framework/definitions/judge/demands.ts';
+import { RULES } from '../../framework/definitions/define/rules.ts';
+import { ruleOf, type Topic } from '../../framework/definitions/judge/demands.ts';
 import { SearchBudget } from '../../tools/testing/node-search-budget.ts';
 import { registerModel } from '../../porcupine-ts/index.ts';
 import { faultlabMatchers, testProperty } from '../../tools/testing/index.ts';
@@ -19,6 +22,7 @@ import {
   type EntranceName,
   type Program,
 } from '../testing/entrances.ts';
+import { run } from '../testing/built-command.ts';
 import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const root = scratchFolder('faultlab-demands-');
@@ -41,8 +45,10 @@ interface ProgramRow extends Row<Program> {
   readonly scope: 'run' | 'set' | 'many' | 'quota';
   /** The entrances that can express the programs. Default: all. */
   readonly only?: readonly EntranceName[];
-  /** The entrances that one of the five exceptions lets pass, apart from the regressions. */
+  /** The entrances that an excuse lets pass, apart from the regressions. */
   readonly excused?: readonly EntranceName[];
+  /** True if the command or the test has asked, so that the scenario cannot allow the gap. */
+  readonly isOfCaller?: true;
 }
 
 const ALL = Object.keys(ENTRANCES) as EntranceName[];
@@ -57,8 +63,8 @@ const OF_PLANS = [
 
 const edited = (...edits: Edit[]): Program => ({ edits });
 const withField = (field: string): Program => edited(['checks:', `${field}, checks:`]);
+const OWN_FAULTS = /autoFaults: false,\s+world: .*/;
 const NO_MODEL: Edit = [/checks: .*/, 'checks: [],'];
-const ONLY_ASSERTS: Edit[] = [NO_MODEL, ['await t.clientsDone();', "$& t.expect('ends', true);"]];
 const NO_RECORD: Edit = [/t\.record\(.*/, "env.call('server', 'read', null);"];
 const crashAt = (atMs: number): Program => ({
   faults: [{ id: 'down', kind: 'crash', node: 'server', atMs, untilMs: atMs + 1 }],
@@ -69,7 +75,12 @@ const dropping = (type: string): Program => ({
 const alsoDelaying = (type: string): Program =>
   edited(['faults: [', `$&{ kind: 'delay', types: ['${type}'], extraMs: [1, 1], atMs: 0 }, `]);
 const searchWithout = (...edits: Edit[]): Program =>
-  edited([/world: .*/, 'autoFaults: { crash: false, pause: false },'], ...ONLY_ASSERTS, ...edits);
+  edited(
+    [/world: .*/, 'autoFaults: { crash: false, pause: false },'],
+    NO_MODEL,
+    NO_RECORD,
+    ...edits,
+  );
 const situation = (holds: boolean): Program => ({
   invariants: `export const odd = sometimes(operationInvariant('odd', () => ${holds}));`,
 });
@@ -104,7 +115,8 @@ const PROGRAMS: readonly ProgramRow[] = [
   {
     topic: 'result',
     title: 'a register that is never read',
-    scope: 'set',
+    // Only runScenario needs that many.
+    scope: 'many',
     message: /could have contradicted the model/,
     wrong: edited([
       "{ op: 'read' }, read, (reply) => reply",
@@ -121,9 +133,9 @@ const PROGRAMS: readonly ProgramRow[] = [
     right: edited(['t.clientsDone();', "$& await t.eventually('settles', 99, () => undefined);"]),
   },
   {
-    topic: 'check',
+    topic: 'name',
     title: 'a watched field that no node shows',
-    scope: 'set',
+    scope: 'many',
     message: /no node passed "size" to env\.show, although a check reads it; correct the name/,
     wrong: withField("invariants: [{ name: 'i', watches: ['size'], check() {} }]"),
     right: {
@@ -133,7 +145,28 @@ const PROGRAMS: readonly ProgramRow[] = [
     },
   },
   {
-    topic: 'check',
+    topic: 'clients',
+    title: 'a scenario without a check that leaves its clients',
+    scope: 'set',
+    message: /run\(\) returned before the clients had finished.*; await t\.clientsDone/,
+    wrong: edited(NO_MODEL, NO_RECORD, ['t.clientsDone()', 't.sleep(2)']),
+    right: edited(NO_MODEL, NO_RECORD),
+    only: UNSEARCHED,
+  },
+  {
+    topic: 'name',
+    title: 'a field of a change that no node shows',
+    scope: 'set',
+    message: /no node passed "size" to env\.show/,
+    wrong: withField("invariants: [{ name: 'i', check: (_, { fields }) => void fields.size }]"),
+    right: withField(
+      "invariants: [{ name: 'i', check: (_, { fields }) => " +
+        'void [fields.count, JSON.stringify(fields), structuredClone(fields)] }]',
+    ),
+    only: ['sweep', 'testProperty'],
+  },
+  {
+    topic: 'name',
     title: 'a node that does not exist',
     scope: 'set',
     message: /reads the node "s0", which does not exist; correct the name/,
@@ -142,32 +175,29 @@ const PROGRAMS: readonly ProgramRow[] = [
     only: ['sweep', 'testProperty'],
   },
   {
-    topic: 'any check',
+    topic: 'model',
     title: 'a history without a check',
     scope: 'set',
-    message: /no check was evaluated\. Add t\.expect/,
-    wrong: edited(NO_MODEL),
-    right: edited(
-      NO_MODEL,
-      ['import', "import assert from 'node:assert'; $&"],
-      ['t.clientsDone();', '$& assert(true);'],
-    ),
+    message: /no check reads them; add one/,
+    wrong: edited(NO_MODEL, ['await t.clientsDone();', "$& t.expect('ends', true);"]),
+    right: {},
     excused: ['runScenario of seeds', 'runScenario of plans'],
   },
   {
-    topic: 'check',
+    topic: 'own invariant',
     title: 'an invariant that never runs',
-    scope: 'set',
+    scope: 'many',
     message: /"i" never ran, because no node called env\.show; publish a state/,
     wrong: {
-      edits: [['checks:', "invariants: [{ name: 'i', check() {} }], checks:"], NO_MODEL],
+      ...withField("invariants: [{ name: 'i', check() {} }]"),
       code: 'export const makeServer = (env) => env.serve({ read: () => ({ value: null }) });',
     },
-    right: edited(['checks:', "invariants: [{ name: 'i', check() {} }], checks:"], NO_MODEL),
+    right: withField("invariants: [{ name: 'i', check() {} }]"),
   },
   {
-    topic: 'any invariant',
+    topic: 'invariant',
     title: 'only invariants of another lab',
+    isOfCaller: true,
     scope: 'run',
     message: /none of your invariants was evaluated; /,
     wrong: { invariants: OF_RAFT },
@@ -192,7 +222,7 @@ const PROGRAMS: readonly ProgramRow[] = [
     scope: 'run',
     message: /no operation ran\. .*t\.record/,
     wrong: edited(NO_RECORD),
-    right: edited(NO_RECORD, ...ONLY_ASSERTS),
+    right: edited(NO_RECORD, NO_MODEL),
   },
   {
     topic: 'operation',
@@ -206,6 +236,7 @@ const PROGRAMS: readonly ProgramRow[] = [
   {
     topic: 'wait',
     title: 'a limit without a call',
+    isOfCaller: true,
     scope: 'run',
     message: /--max-wait had no wait to check.*t\.record/,
     wrong: { ...edited(NO_RECORD, NO_MODEL), flags: '--max-wait 1s' },
@@ -213,7 +244,7 @@ const PROGRAMS: readonly ProgramRow[] = [
     only: OF_SEEDS,
   },
   {
-    topic: 'plan',
+    topic: 'own fault',
     title: 'healing before the clients run',
     scope: 'set',
     message: /t\.heal\(\) ended them at 0 ms; call it later/,
@@ -221,25 +252,35 @@ const PROGRAMS: readonly ProgramRow[] = [
     right: edited(['await t.clientsDone();', '$& t.heal();']),
   },
   {
-    topic: 'plan',
+    topic: 'own fault',
     title: 'a misspelt type of message',
     scope: 'many',
     message: /no node sends or handles "Read"; correct the fault/,
     wrong: alsoDelaying('Read'),
-    right: alsoDelaying('write'),
+    right: alsoDelaying('read'),
   },
   {
     topic: 'own fault',
-    title: 'only a fault after the end',
+    title: 'one listed fault after the end',
+    scope: 'many',
+    message: /the scenario's crash "own fault \d" had no effect; change its time/,
+    wrong: edited(['faults: [', `$&${LATE_CRASH}, `]),
+    right: {},
+    only: UNSEARCHED,
+  },
+  {
+    topic: 'own fault',
+    title: 'only drawn faults after the end',
     scope: 'many',
     message: /none of the scenario's own faults had an effect; change their times/,
-    wrong: edited([/faults: \[.*\] /, `faults: [${LATE_CRASH}] `]),
-    right: edited(['faults: [', `$&${LATE_CRASH}, `]),
+    wrong: edited([/world: .*/, `plan: () => ({ faults: [${LATE_CRASH}] }),`]),
+    right: edited([/world: \{ faults: \[(.*),$/m, `plan: () => ({ faults: [${LATE_CRASH}, $1),`]),
     only: UNSEARCHED,
   },
   {
     topic: 'fault',
     title: 'a listed fault after the end',
+    isOfCaller: true,
     scope: 'run',
     message: /"down" had no effect; change its time/,
     wrong: crashAt(9000),
@@ -249,6 +290,7 @@ const PROGRAMS: readonly ProgramRow[] = [
   {
     topic: 'fault',
     title: 'a named fault after the end',
+    isOfCaller: true,
     scope: 'run',
     message: /"crash server@9s" had no effect; change its time/,
     wrong: { flags: '--crash server@9s' },
@@ -258,6 +300,7 @@ const PROGRAMS: readonly ProgramRow[] = [
   {
     topic: 'saved fault',
     title: 'a fault of a renamed method',
+    isOfCaller: true,
     scope: 'run',
     message: /no node sends or handles "get"; correct the fault/,
     wrong: dropping('get'),
@@ -279,6 +322,7 @@ const PROGRAMS: readonly ProgramRow[] = [
   {
     topic: 'situation',
     title: 'a situation that never occurs',
+    isOfCaller: true,
     scope: 'set',
     message: /"odd" was observed in no run; add faults/,
     wrong: situation(false),
@@ -337,6 +381,91 @@ describe.each(PROGRAMS)('$topic: $title', (row) => {
     expect(await outcomeOf(wrong)).toMatch(isVacuous(row, name) ? message : /^pass$/);
     expect(await outcomeOf(right)).toBe(PASS);
   });
+
+  const rule = ruleOf(row.topic)!;
+  const entrance = ENTRANCES[only.find((name) => isVacuous(row, name))!];
+
+  test(`the message names ${rule}, and the caller can allow it`, async () => {
+    const refusal = await entrance.enter(projects.get(wrong)!, runs);
+    const allowed = await openProject(root, { ...wrong, allow: [rule] });
+
+    expect(refusal).toMatch(new RegExp(`\\[${rule}\\] .* If this is intended, .*--allow ${rule}`));
+    expect(await entrance.enter(allowed, runs)).toBe(PASS);
+  });
+
+  test.skipIf(wrong.lab)('the scenario can allow only what it has asked for itself', async () => {
+    const edits: Edit[] = [...(wrong.edits ?? []), ['layers:', `allow: ['${rule}'], $&`]];
+    const outcome = await entrance.enter(await openProject(root, { ...wrong, edits }), runs);
+
+    expect(outcome).toMatch(row.isOfCaller ? message : /^pass$/);
+  });
+});
+
+describe('allow', () => {
+  const late: Program = { ...crashAt(9000), allow: ['idle-fault'] };
+  const output = async (project: { folder: string }, line: string): Promise<string> => {
+    const { out, err } = await run(line, { cwd: project.folder });
+    return out + err;
+  };
+
+  test.each([...OF_SEEDS, 'runScenario of seeds', 'overSeeds', 'testProperty'] as const)(
+    'holds in %s',
+    async (name) => {
+      expect(await ENTRANCES[name].enter(await openProject(root, late), 2)).toBe(PASS);
+    },
+  );
+
+  test('is listed by a run, a sweep and a test', async () => {
+    const project = await openProject(root, late);
+    const stored = `report show ${await project.sweep('--count 2')}`;
+    await ENTRANCES.overSeeds.enter(project, 1);
+
+    for (const line of [`run ${project.words}`, stored])
+      expect(await output(project, line)).toContain('allowed: idle-fault');
+    const note = `${project.scenario.name}: allowed: idle-fault`;
+    expect(process.emitWarning).toHaveBeenCalledWith(note, 'Faultlab');
+  });
+
+  test('is in the command that a report prints', async () => {
+    const project = await openProject(root, { ...late, ...edited(['t.layers(env).', '']) });
+
+    expect(await output(project, `run ${project.words} --json`)).toMatch(
+      /"repro": ?"npx faultlab run [^"]* --allow idle-fault/,
+    );
+  });
+
+  test('holds after --resume, which does not mix runs with other rules', async () => {
+    const project = await openProject(root, late);
+    const file = join(project.folder, await project.sweep('--count 4'));
+    writeFileSync(file, `${readFileSync(file, 'utf8').split('\n').slice(0, 3).join('\n')}\n`);
+    const resume = `sweep ${project.words} --count 4 --resume`;
+
+    expect(await output(project, resume.replace('--allow idle-fault', ''))).toContain('--resume');
+    expect(await project.command(resume)).toBe(PASS);
+  });
+
+  test('rejects an unknown name, and lists the nine', async () => {
+    const problem = `unknown rule "idle"; choose from ${Object.keys(RULES).join(', ')}`;
+    const project = await openProject(root, {});
+    const printed = await output(project, `run ${project.words} --allow idle`);
+
+    expect(Object.keys(RULES)).toHaveLength(9);
+    expect(printed.replaceAll(/\s+/g, ' ')).toContain(problem);
+    await expect(openProject(root, withField("allow: ['idle']"))).rejects.toThrow(problem);
+    const options = { allow: ['idle'] } as never;
+    await expect(testProperty(project.scenario, options)).rejects.toThrow(problem);
+    await expect(withCluster('kv', options, put)).rejects.toThrow(problem);
+  });
+
+  test('a pass without any check says what was checked', async () => {
+    const project = await openProject(root, edited(NO_MODEL, NO_RECORD));
+    const checked = await openProject(root, {});
+    const note = 'checked only that the clients finished and nothing threw';
+
+    expect(await output(project, `run ${project.words}`)).toContain(note);
+    expect(await output(project, `sweep ${project.words} --count 2`)).toContain(note);
+    expect(await output(checked, `sweep ${checked.words} --count 2`)).not.toContain('checked only');
+  });
 });
 
 type Call = () => unknown;
@@ -365,7 +494,7 @@ const checking =
 const withoutTime =
   (options: object): Call =>
   async () => {
-    const { scenario } = await openProject(root, edited([/world: .*/, '']));
+    const { scenario } = await openProject(root, edited([OWN_FAULTS, '']));
     const clock = vi.spyOn(SearchBudget.prototype, 'cpuMs').mockReturnValue(Infinity);
     onTestFinished(() => clock.mockRestore());
     await testProperty(scenario, { quiet: true, regressions: false, ...options });
@@ -381,7 +510,7 @@ const CALLS: readonly Row<Call>[] = [
     right: inCluster({}),
   },
   {
-    topic: 'any invariant',
+    topic: 'invariant',
     title: 'withCluster',
     message: /none of your invariants was evaluated; /,
     wrong: inCluster({ invariants: [raftInvariant('terms', () => true)] }),
@@ -438,6 +567,14 @@ test.each(CALLS)('$topic: $title', async ({ message, wrong, right }) => {
   expect(await inTest(right)).toBe(PASS);
 });
 
+test('withCluster and toBeLinearizable take allow', async () => {
+  const empty = (): unknown =>
+    faultlabMatchers.toBeLinearizable([], registerModel, { allow: ['no-result'] });
+
+  expect(await inTest(inCluster({ crash: 'server@50s', allow: ['idle-fault'] }))).toBe(PASS);
+  expect(await inTest(empty)).toBe(PASS);
+});
+
 test('a body of withCluster need not make any operation', async () => {
   const idle = (): Promise<void> => withCluster('kvraft', {}, (cluster) => cluster.sleep(500));
 
@@ -478,6 +615,7 @@ test.each(STORED)('stored: a sweep with %j and %j', async (first, second, whole,
 
 test('the tables have every topic', () => {
   const tested = new Set(['stored', ...[...PROGRAMS, ...CALLS].map(({ topic }) => topic)]);
+  const topics = Object.values(RULES).flat();
 
-  expect(TOPICS.filter((topic) => !tested.has(topic))).toEqual([]);
+  expect(topics.filter((topic) => !tested.has(topic))).toEqual([]);
 });

@@ -112,7 +112,9 @@ test('only the merged shards of a sweep demand a situation, and count it alike',
 test('a script fails at its end if a situation has occurred in none of its runs', () => {
   const code = `const { late } = await import('./never.mjs');
     await withCluster('raft', { invariants: [late] }, (cluster) => cluster.leader());`;
-  expect(() => errorOf(code)).toThrow('vacuous: your situation "late" was observed in no run');
+  expect(() => errorOf(code)).toThrow(
+    'vacuous: [unreached] your situation "late" was observed in no run',
+  );
 });
 
 test('a saved regression finds its invariant, and never passes without it', async () => {

@@ -1,4 +1,4 @@
-import { addingDemands, asSingleRun } from '../../framework/definitions/judge/demands.ts';
+import { addingDemands, allowing, asSingleRun } from '../../framework/definitions/judge/demands.ts';
 import { asRegression } from '../../framework/definitions/judge/excused-demands.ts';
 import type { JobReport } from '../../framework/harness/job/job.ts';
 import type { Subject } from '../options/subject.ts';
@@ -10,5 +10,6 @@ export function judgedAlone<R extends JobReport>({ expected, recorded }: Subject
   // A plan does not say which of its faults the user has named, but its saved result does.
   const saved = recorded?.digest === result.digest ? recorded.outcome.demands : undefined;
   const named = saved?.filter(({ topic }) => topic === 'fault') ?? [];
-  return { ...report, result: asSingleRun(addingDemands(result, named)) };
+  const allowed = allowing(addingDemands(result, named), recorded?.outcome.allowedByCaller);
+  return { ...report, result: asSingleRun(allowed) };
 }

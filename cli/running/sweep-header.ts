@@ -45,6 +45,7 @@ export function sweepHeader(
     isStrict,
     options.bug,
     ...(hasAutoFaults ? ['auto'] : []),
+    ...new Set(options.allow?.toSorted()),
     // As strings, 1.10 and 1.1 are different values, although they are the same as JSON.
     ...(options.set ?? []).filter(setsUnusualNumber),
   ]);

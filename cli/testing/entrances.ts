@@ -2,6 +2,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Plan } from '../../framework/definitions/define/plan.ts';
+import type { Rule } from '../../framework/definitions/define/rules.ts';
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { parseSeedRange } from '../../framework/definitions/define/seed-range.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
@@ -39,6 +40,8 @@ export interface Program extends Partial<Pick<Plan, 'faults' | 'overrides'>> {
   /** The code under test, or false for the scenario's own. */
   readonly code?: string | false;
   readonly invariants?: string;
+  /** The rules that the command or the test allows. */
+  readonly allow?: readonly Rule[];
   /** Options that only the commands have. */
   readonly flags?: string;
 }
@@ -56,6 +59,7 @@ export default defineScenario({
   description: 'reads a register twice',
   layers: { makeServer },
   checks: [linearizable(registerModel)],
+  autoFaults: false,
   world: { faults: [{ id: 'nap', kind: 'delay', extraMs: [1, 1], atMs: 0, untilMs: 5 }] },
   setup(t) {
     t.addNode('server', (env) => t.layers(env).makeServer(env));
@@ -95,18 +99,24 @@ class Project {
     code: NonNullable<Plan['code']>,
     { scenario, implementation }: Awaited<ReturnType<typeof loadCode>>,
   ) {
-    const { lab, params, faults, flags } = program;
+    const { lab, params, faults, flags, allow } = program;
     this.folder = folder;
     this.program = program;
     this.code = code;
     this.scenario = scenario;
-    this.options = { ...(code.impl && { implementation }), ...(params && { params }), faults };
+    this.options = {
+      ...(code.impl && { implementation }),
+      ...(params && { params }),
+      faults,
+      allow,
+    };
     this.words = [
       lab ?? 'scenario.js',
       code.impl && '--impl code.js',
       code.invariants && '--invariants invariants.js',
       faults && `--faults ${this.write('faults.json', faults)}`,
       ...Object.entries(params ?? {}).map(([name, value]) => `--set ${name}=${value}`),
+      ...(allow ?? []).map((rule) => `--allow ${rule}`),
       flags,
     ]
       .filter(Boolean)
@@ -172,6 +182,7 @@ class Project {
       scenario: scenarioFile,
       impl,
       invariants,
+      allow: this.program.allow,
       overrides: { params: { ...this.options.params } },
     };
     return Fixture.open(registry, spec, userModules);

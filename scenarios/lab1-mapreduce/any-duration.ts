@@ -94,6 +94,7 @@ async function loseOutput(t: Run, expiryMs: number): Promise<void> {
  */
 export const anyDuration: Scenario = defineScenario({
   name: 'mapreduce/any-duration',
+  allow: ['unchecked-history'],
   description: 'after a long outage, tasks take a little less or much more than the timeout',
   layers: mapReduceLayers,
   atLeast: { 'maps done again': 1 },

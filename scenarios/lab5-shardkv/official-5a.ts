@@ -53,6 +53,7 @@ const CONCURRENT_MS = 20_000;
 export const tests5A: readonly ScriptedTest[] = [
   {
     name: 'shardkv/init-query',
+    allow: ['no-result'],
     test: 'TestInitQuery5A',
     description: 'the first configuration can be read',
     async script(run) {

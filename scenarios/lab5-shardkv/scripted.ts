@@ -295,6 +295,7 @@ export interface ScriptedTest extends ClusterOptions {
   readonly network?: Plan['network'];
   /** Minimum values of activity counters, such as crashes. See {@link Scenario.atLeast}. */
   readonly atLeast?: Scenario['atLeast'];
+  readonly allow?: Scenario['allow'];
   script(run: ScriptRun): Promise<void>;
 }
 
@@ -322,6 +323,7 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
     layers: shardLayers,
     checks: [kvIsLinearizable],
     atLeast,
+    allow: row.allow,
     plan: (_stream, params) => ({
       profile,
       endsAtStall: true,

@@ -23,6 +23,7 @@ interface Load {
 
 export const writeOnly: Scenario = defineScenario({
   name: 'aurora/write-only',
+  allow: ['idle-fault'],
   description: 'counts the requests to storage per transaction, under the load of Table 1',
   layers: auroraLayers,
   params: z.object({

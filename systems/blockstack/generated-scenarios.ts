@@ -282,12 +282,14 @@ export const generatedScenarios: readonly BlockstackScenario[] = [
   generatedChain,
   {
     name: 'blockstack/generated-proofs',
+    allow: ['no-result'],
     description:
       'a thin client verifies random blocks, and each field of each reply is forged in turn',
     ...proofsWith(LIE_KINDS),
   },
   {
     name: 'blockstack/malformed-lies',
+    allow: ['no-result'],
     description: 'a thin client gets replies with huge numbers, wrong types and missing fields',
     part: 'malformed-messages',
     ...proofsWith(MALFORMED_KINDS),

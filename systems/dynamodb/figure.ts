@@ -44,6 +44,7 @@ function observingRequests(env: Env, onRequest: () => void): Env {
  */
 export const steps: Scenario = defineScenario({
   name: 'dynamodb/steps',
+  allow: ['unchecked-history'],
   description:
     'counts the sequential requests to the ledger and partitions that one transaction needs',
   once: true,

@@ -21,6 +21,7 @@ export const WRITELESS_CHECK = 'read transactions send only gets to the partitio
 
 const partition: TableScenario = {
   name: 'dynamodb/partition',
+  allow: ['no-result'],
   description: 'one partition gets random requests, including old and repeated ones',
   checks: [],
   plan: () => ({ clients: [] }),

@@ -23,6 +23,7 @@ const WRITES = ['LOCK', 'LOCK-REPLY', 'COMMIT-BACKUP', 'COMMIT-PRIMARY'];
  */
 export const commit: Scenario = defineScenario({
   name: 'farm/commit',
+  allow: ['unchecked-history'],
   description: 'counts the one-sided writes and reads of one commit',
   once: true,
   layers: farmLayers,

@@ -61,6 +61,7 @@ export const scenarios: readonly PaxosScenario[] = [
   {
     ...singleValues,
     name: 'paxos/handovers',
+    allow: ['no-result'],
     description: 'proposers reach only some acceptors, and crash one after the other in mid-round',
     atLeast: { crashes: 3 * HANDOVER_INSTANCES },
     plan: () => ({ profile: 'steady', disk: 'lossy', clients: [] }),
@@ -73,6 +74,7 @@ export const scenarios: readonly PaxosScenario[] = [
   {
     ...singleValues,
     name: 'paxos/second-proposer',
+    allow: ['no-result'],
     description: 's0 crashes after s0 and s2 have accepted its value, and then s1 proposes another',
     isGraded: false,
     plan: () => ({ profile: 'steady', clients: [] }),

@@ -347,6 +347,7 @@ class Examiner {
 
 export const forgedMessages: PbftScenario = {
   name: 'pbft/forged-messages',
+  allow: ['no-result'],
   description:
     'one replica gets each kind of message with one defect after another, and must ignore them all',
   params: {

@@ -138,6 +138,7 @@ export const figure5: Figure = {
 /** Measures the cost of clock uncertainty. All clocks are exact, but report the error bound ε. */
 export const uncertainty: Scenario = defineScenario({
   name: 'spanner/uncertainty',
+  allow: ['unchecked-history'],
   description: 'three clients write one account at once, and a table shows how long each one waits',
   once: true,
   layers: spannerLayers,

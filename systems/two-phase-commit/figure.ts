@@ -64,6 +64,7 @@ function metered(env: Env, spent: Costs): Env {
 /** Measures one transaction that adds to one account at each worker. */
 export const costs: Scenario = defineScenario({
   name: '2pc/costs',
+  allow: ['unchecked-history'],
   description:
     "measures one transaction's messages, forced disk writes, and time until its outcome",
   once: true,

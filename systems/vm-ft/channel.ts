@@ -85,6 +85,7 @@ function expectSmallLog(t: HostTester): Promise<void> {
 
 export const heldLog: HostScenario = {
   name: 'vm-ft/held-log',
+  allow: ['no-result'],
   description: 'the logging channel stalls, so outputs must wait; the log must also stay small',
   defaults: { hosts: 2, timeoutMs: 200 },
   plan: () => ({ profile: 'steady', clients: [] }),

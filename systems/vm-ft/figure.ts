@@ -32,6 +32,7 @@ class LogMeter {
 /** Measures logging costs while one client sends one request at a time, and nothing fails. */
 export const logging: Scenario = defineScenario({
   name: 'vm-ft/logging',
+  allow: ['idle-fault'],
   description: 'measures how long outputs wait, and how much data crosses the logging channel',
   params: z.object({
     hosts: z.int().min(2).max(2).default(2).describe('number of hosts'),

@@ -116,7 +116,7 @@ export function besideStricter(ofCourse: SuiteRow, stricter: SuiteRow): SuiteRow
 
 function warningsFor({ tooLow, drift }: SweepSummary): string[] {
   if (drift !== undefined) return [drift];
-  return tooLow.map((text) => `too little activity to trust the result: ${text}`);
+  return tooLow.map((text) => `vacuous: ${text}`);
 }
 
 export function suiteTotal(name: string, rows: readonly SuiteRow[]): SuiteTotal {

@@ -193,7 +193,9 @@ test('toBeLinearizable needs an operation in one history of the test', async () 
       histories.map((one) => faultlabMatchers.toBeLinearizable(one as never, registerModel).pass),
     );
 
-  await expect(judging([], [])).rejects.toThrow('vacuous: in toBeLinearizable, no completed');
+  await expect(judging([], [])).rejects.toThrow(
+    'vacuous: [no-result] in toBeLinearizable, no completed',
+  );
   expect(await judging([], [read])).toEqual([true, true]);
 });
 

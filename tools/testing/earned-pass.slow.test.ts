@@ -21,7 +21,7 @@ function asking(reply: () => unknown, check: (reply: unknown) => void): Scenario
   });
 }
 
-test('an assertion of an imported node:assert is a check, and keeps its message', async () => {
+test('a scenario may check with node:assert, whose failure keeps its message', async () => {
   const sweep = (check: (reply: unknown) => void): Promise<unknown> =>
     asWholeTest(() =>
       overSeeds(
@@ -30,10 +30,29 @@ test('an assertion of an imported node:assert is a check, and keeps its message'
       ),
     );
 
-  await expect(sweep(() => {})).rejects.toThrow('no check was evaluated');
-  await expect(sweep((reply) => assert.strictEqual(reply, 1))).resolves.toBeDefined();
-  await expect(sweep((reply) => assert.strict.ok(reply))).resolves.toBeDefined();
+  expect(await sweep((reply) => assert(reply))).toMatchObject({
+    checkedOnly: 'that nothing threw',
+  });
   await expect(sweep((reply) => assert.strictEqual(reply, 2))).rejects.toThrow('1 !== 2');
+});
+
+test.each([
+  ['run', 'violation'],
+  ['client', 'violation'],
+  ['server', 'crash'],
+])('a failed assertion in a %s is a %s', async (place, verdict) => {
+  const check = (here: string): void => assert.notEqual(here, place);
+  const scenario = defineScenario({
+    name: 'asserting',
+    description: 'asserts everywhere',
+    setup(t) {
+      t.addNode('s', (env) => env.serve({ ask: () => check('server') }));
+      t.addClient('c', (env) => env.call('s', 'ask', null).then(() => check('client')));
+    },
+    run: (t) => t.clientsDone().then(() => check('run')),
+  });
+
+  expect((await runScenario(scenario, 1)).result.verdict).toBe(verdict);
 });
 
 test('a test may collect values in a sweep, and make its assertion afterwards', async () => {
@@ -60,9 +79,11 @@ test('a test must read the result of a failed run, but not of one that has passe
   );
 
   await expect(asWholeTest(async () => (await runScenario(wrong, 1)).history)).rejects.toThrow(
-    /ask seed 1 ended as crash, but the test never read its result/,
+    /ask seed 1 ended as violation, but the test never read its result/,
   );
-  expect(await asWholeTest(async () => (await runScenario(wrong, 1)).result.verdict)).toBe('crash');
+  expect(await asWholeTest(async () => (await runScenario(wrong, 1)).result.verdict)).toBe(
+    'violation',
+  );
   expect(await asWholeTest(async () => (await runScenario(right, 1)).history)).toEqual([]);
 });
 

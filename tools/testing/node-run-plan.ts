@@ -4,6 +4,7 @@ import { withIds } from '../../framework/definitions/define/listed-faults.ts';
 import type { Plan } from '../../framework/definitions/define/plan.ts';
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import type { Finding } from '../../framework/definitions/define/verdict.ts';
+import { allowing } from '../../framework/definitions/judge/demands.ts';
 import { makePlan, type PlanOverrides } from '../../framework/harness/run/make-plan.ts';
 import { readInput } from '../../framework/loader/load/node-input.ts';
 import { collectedHeapBytes } from '../../framework/harness/run/node-heap.ts';
@@ -85,7 +86,7 @@ export async function runInTest(
     note: [comparisonText(assertion), note].filter(Boolean).join('\n'),
   };
   const wallMs = Math.round(realTimeMs() - startedAt);
-  return { ...run, result: { ...run.result, ...mapped, ...values, wallMs } };
+  return { ...run, result: allowing({ ...run.result, ...mapped, ...values, wallMs }, code.allow) };
 }
 
 /** The calls for which the snapshot of the builtins has been taken. */

@@ -1,4 +1,5 @@
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
+import { passNotes } from '../../framework/report/text/run.ts';
 
 const printed = new Set<string>();
 
@@ -17,7 +18,12 @@ export function warnOfGaps({
   unchecked = [],
   idleFaults,
   warning,
-}: Pick<SweepSummary, 'scenario' | 'unchecked' | 'idleFaults' | 'warning'>): void {
+  ...notes
+}: Pick<
+  SweepSummary,
+  'scenario' | 'unchecked' | 'idleFaults' | 'warning' | 'allowed' | 'checkedOnly'
+>): void {
+  for (const note of passNotes(notes)) warnOnce(`${scenario}: ${note}`);
   for (const what of unchecked) warnOnce(`${scenario}: not checked: ${what}`);
   if (idleFaults !== undefined)
     warnOnce(`${scenario}: these faults had no effect: ${idleFaults.join(', ')}`);

@@ -84,9 +84,7 @@ describe('a sweep with too little activity fails', () => {
   test('if a median is below the bound given by the test, even with few seeds', async () => {
     const bounded = overSeeds(odd, { seeds: dull, atLeast: { done: 2 } });
 
-    await expect(bounded).rejects.toThrow(
-      'too little activity to trust the result: in 6 of 6 runs, "done" stayed below 2',
-    );
+    await expect(bounded).rejects.toThrow('[unreached] in 6 of 6 runs, "done" stayed below 2');
     await expect(overSeeds(odd, { seeds: dull, atLeast: { done: 1 } })).resolves.toBeDefined();
   });
 

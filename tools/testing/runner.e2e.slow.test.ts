@@ -217,7 +217,7 @@ test('under node:test, only the calls of one test count together', () => {
   expect(text.match(/(not )?ok \d - (idle|effective|both|child)/g)).toEqual([
     ...['not ok 1 - idle', 'ok 2 - effective', 'ok 3 - both', 'not ok 1 - child'],
   ]);
-  expect(node(folder, 'late.test.js')).toContain('vacuous: the fault');
+  expect(node(folder, 'late.test.js')).toContain('vacuous: [idle-fault] the fault');
   expect(node(folder, 'script.js')).not.toMatch(/vacuous|tests/);
 });
 
@@ -253,7 +253,7 @@ test("in Vitest, a hook's calls are judged with their suite, or at once after th
     'a.test.js > idle at the end > t',
     'b.test.js [ b.test.js ]',
   ]);
-  expect(text).toContain('vacuous: the fault "crash server@50s" had no effect');
+  expect(text).toContain('vacuous: [idle-fault] the fault "crash server@50s" had no effect');
 });
 
 test('a package resolves as it does in Node.js', () => {

@@ -253,6 +253,10 @@ function buildScenario(
     autoFaults: false,
     hasCourseDefaults: true,
     ...(fields as object),
+    // The workload records its operations even if only the system's invariants check a run.
+    ...(checks.length === 0 && {
+      allow: [...new Set([...(spec.allow ?? []), 'unchecked-history'] as const)],
+    }),
     checks: checks.map(unlessEventsAreOff),
     name: spec.name,
     description: spec.description!,

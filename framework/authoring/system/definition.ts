@@ -97,7 +97,10 @@ export interface ClientSide<P, L, O, E, W, C> {
 export interface SystemScenario<P, L extends Layers, O, E extends SystemEvent = SystemEvent>
   extends
     Partial<
-      Pick<Scenario<P, L, Cluster<O>>, 'expect' | 'atLeast' | 'isChaos' | 'once' | 'maxSimMs'>
+      Pick<
+        Scenario<P, L, Cluster<O>>,
+        'expect' | 'atLeast' | 'allow' | 'isChaos' | 'once' | 'maxSimMs'
+      >
     >,
     Grading {
   /** The full name, such as `paxos/rivals`. */

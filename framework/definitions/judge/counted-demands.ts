@@ -3,7 +3,7 @@
  * counters, so a result does not repeat them in `demands`.
  */
 import type { ProbeBound } from '../define/check.ts';
-import { demand, MANY_RUNS, type Demand, type Quota } from './demands.ts';
+import { demand, MANY_RUNS, withoutAllowed, type Demand, type Quota } from './demands.ts';
 import type { RunMeasurements, RunResult } from './result.ts';
 
 /** The coverage that a scenario requires of its runs. */
@@ -36,7 +36,7 @@ export function sentWithoutReplies({ messages, sent = 0, replies = 0 }: RunMeasu
 }
 
 /** Returns a function that lists all demands of a run in a sweep or a property test. */
-export function demandsUnder(bounds: CoverageBounds): (result: RunResult) => Demand[] {
+export function demandsUnder(bounds: CoverageBounds): (result: RunResult) => readonly Demand[] {
   const quota: Quota = bounds.isExact
     ? { runs: 1, share: 'half' }
     : { runs: MANY_RUNS, share: 'most' };
@@ -60,7 +60,7 @@ export function demandsUnder(bounds: CoverageBounds): (result: RunResult) => Dem
       if ((result.probes[name] ?? 0) > 0) all.push(met);
       else if (result.awaited?.includes(name) !== false) all.push(missed);
     }
-    return all;
+    return withoutAllowed(all, result);
   };
 }
 

@@ -454,7 +454,7 @@ test('a change says whether it was saved, if its node crashes', async () => {
   };
 
   expect((await timelineOf(put, [1, 2], { crashMs: 100 })).slice(1, 3)).toEqual([
-    's receives put 1 from c: term = 1 (saved)',
+    's receives put 1 from c: term = 1 (written)',
     's receives put 2 from c: term 1 -> 2',
   ]);
 });

@@ -89,7 +89,7 @@ function withRefusals(
 
 const adapted = new WeakSet<object>();
 
-/** Counts the assertions of each run, and makes its soft assertions end the run like any other. */
+/** Makes the soft assertions of a run end it like any other. */
 export function adaptAssertions({ chai }: VitestModule): void {
   const { prototype } = chai.Assertion;
   const { withContext } = prototype;
@@ -103,14 +103,6 @@ export function adaptAssertions({ chai }: VitestModule): void {
       );
     return withContext.call(this, { ...context, soft: false });
   };
-  // Every matcher reads one of these members of Chai's interface for plugins. Unlike a wrapper, a
-  // getter does not appear in the stack trace of a failure.
-  for (const name of ['assert', '_obj']) {
-    interceptGetter(prototype, name, (read) => {
-      libraryAssertions[isGuarded() ? 'count' : 'outsideRuns']++;
-      return read();
-    });
-  }
   // A test waits for each of its asynchronous assertions, but the promises of a node never settle
   // once it has crashed or its run has ended. These two members therefore must not see the test.
   for (const name of ['resolves', 'rejects']) {

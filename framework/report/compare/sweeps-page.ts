@@ -114,7 +114,7 @@ function remarks({ header, summary }: SweepOnPage): Markup[] {
     ...(idleFaults === undefined
       ? []
       : [`Faults that had no effect in any seed: ${idleFaults.join(', ')}.`]),
-    ...tooLow.map((text) => `Too little activity to trust the result: ${text}.`),
+    ...tooLow.map((text) => `The result is vacuous: ${text}.`),
     ...(drift === undefined ? [] : [`Not deterministic: ${drift}.`]),
     ...(isInterrupted ? ['Interrupted: these results are incomplete.'] : []),
     ...(isBailed ? ['Stopped early because of --bail.'] : []),

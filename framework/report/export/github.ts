@@ -22,10 +22,7 @@ export function annotations(summary: SweepSummary): string[] {
     failures.push(command('error', `${scenario}: not deterministic`, drift));
   }
   if (tooLow.length === 0) return failures;
-  return [
-    ...failures,
-    command('warning', `${scenario}: too little activity to trust the result`, tooLow.join('\n')),
-  ];
+  return [...failures, command('warning', `${scenario} is vacuous`, tooLow.join('\n'))];
 }
 
 /** Returns one annotation per failed test. */

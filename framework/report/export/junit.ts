@@ -27,7 +27,7 @@ export function junitSuite(
   seeds: readonly TestCase[],
 ): string {
   const missing = [
-    ...tooLow.map((text) => `too little activity to trust the result: ${text}`),
+    ...tooLow.map((text) => `vacuous: ${text}`),
     ...(drift === undefined ? [] : [drift]),
     ...(isInterrupted ? ['the sweep was interrupted'] : []),
   ];

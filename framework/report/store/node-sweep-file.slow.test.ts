@@ -29,7 +29,7 @@ const HEADER: SweepHeader = {
 };
 
 function resultOf(seed: number, change: Partial<RunResult>): RunResult {
-  const none = { latency: {}, activity: {}, probes: {}, demands: [{ topic: 'check' as const }] };
+  const none = { latency: {}, activity: {}, probes: {}, demands: [{ topic: 'name' as const }] };
   const counts = { events: 1, simMs: 1, wallMs: 1, operations: 1, messages: 1, calls: 1, bytes: 1 };
   const said = { format: 1, scenario: 'a/b', verdict: 'pass', expected: 'pass' } as const;
   const repro = `npx faultlab run a/b --seed ${seed}  # faultlab 1`;

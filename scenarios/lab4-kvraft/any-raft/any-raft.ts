@@ -228,6 +228,7 @@ function anyRaft(name: string, description: string, maxRaftState: number): Scena
     name,
     description,
     layers: { makeRsm },
+    allow: ['unchecked-history'],
     atLeast: {
       leaders: 20,
       requests: 45,

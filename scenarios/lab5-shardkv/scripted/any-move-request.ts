@@ -286,6 +286,7 @@ class Mover {
 
 export const anyMoveRequest: ScriptedTest = {
   name: 'shardkv/any-move-request',
+  allow: ['no-result'],
   description: 'a shard moves back and forth, and earlier requests are repeated after every step',
   groups: GIDS.length,
   maxRaftState: 500,

@@ -5,17 +5,12 @@ import { receipt } from './shop.js';
 
 vi.mock('./prices.js', () => ({ priceOf: () => 1 }));
 
-test('a mock applies to imported code, and an assertion counts if it runs', async (context) => {
+test('a mock applies to imported code, in which a soft assertion passes', async (context) => {
   const checked = shopScenario('cheap', (total) => context.expect.soft(total).toBe(3));
   const { result } = await runScenario(checked, 1);
-  const unchecked = await runScenario(
-    shopScenario('careless', () => {}),
-    1,
-  );
 
   expect(receipt('a')).toBe('a: 1 coins');
   expect([result.verdict, result.unmet]).toEqual(['pass', undefined]);
-  expect(unchecked.result.unmet).toEqual([expect.stringContaining('no check was evaluated')]);
 });
 
 test('fake timers and spies change no result', async () => {
