@@ -8,7 +8,7 @@ import { nodeHost } from '../../run/node-host.ts';
 import { runPlan, type Run } from '../../run/run-plan.ts';
 import { shrink } from '../../testing/shrink.ts';
 import type { Runner } from '../runner.ts';
-import { ROUND_PARTS, SPREAD_PARTS, startRound } from '../search.ts';
+import { ROUND_PARTS, PART_ORDER, startRound } from '../search.ts';
 
 const NODES = fleet('s', 3);
 const BEAT_MS = 20;
@@ -55,7 +55,7 @@ function heartbeats(isWeak: boolean, autoFaults: AutoFaults = {}): Scenario {
 const hasRestarts = ({ plan }: Run): boolean => /lost leaders|and restarts/.test(plan.strategy!);
 
 /** Returns the runs of some parts of one round, whether they fail or not. */
-async function runsOf(scenario: Scenario, parts = SPREAD_PARTS, seed = '1'): Promise<Run[]> {
+async function runsOf(scenario: Scenario, parts = PART_ORDER, seed = '1'): Promise<Run[]> {
   const run: Runner['run'] = (plan, how) => runPlan(scenario, plan, { ...how, host: nodeHost() });
   const round = await startRound(makePlan(scenario, seed), { run });
   const runs: Run[] = [];
@@ -108,8 +108,8 @@ test('the restarts obey autoFaults', async () => {
 });
 
 test('a search with a budget tries the restarts early, and still has every part', async () => {
-  const early = await runsOf(heartbeats(false), SPREAD_PARTS.slice(0, 10));
+  const early = await runsOf(heartbeats(false), PART_ORDER.slice(0, 10));
 
   expect(early.map(({ plan }) => plan.strategy)).toContain('lost leaders');
-  expect(SPREAD_PARTS.toSorted((a, b) => a - b)).toEqual([...Array(ROUND_PARTS).keys()]);
+  expect(PART_ORDER.toSorted((a, b) => a - b)).toEqual([...Array(ROUND_PARTS).keys()]);
 });
