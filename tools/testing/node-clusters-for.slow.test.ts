@@ -5,7 +5,13 @@ import { schedules } from '../../framework/definitions/define/world-choices.ts';
 import { loadDesign } from '../../scenarios/testing/designs/design.ts';
 import { designs } from '../../scenarios/testing/designs/designs.ts';
 import { BODIES, type Lab } from './node-property-bodies.ts';
-import { ClusterFailed, clustersFor, withCluster, type ClusterOptions } from './labs.ts';
+import {
+  ClusterFailed,
+  clustersFor,
+  withCluster,
+  type ClusterOptions,
+  type PacedFault,
+} from './labs.ts';
 
 const LABS = Object.keys(BODIES) as Lab[];
 const BUSY = { neighbours: 3, startAtMs: 2000, recoverAtMs: 3000 };
@@ -48,7 +54,9 @@ describe('clustersFor', () => {
     const property = fc.property(clustersFor('kvraft'), () => false);
     const { counterexample } = await checkProperty(property, { seed: 1 });
 
-    expect(counterexample).toEqual([{ seed: expect.any(Number), faults: [] }]);
+    expect(counterexample).toEqual([
+      { seed: expect.any(Number), allow: ['idle-fault'], faults: [] },
+    ]);
   });
 
   test('shrinks a bug of locks to a failure, and not to a cluster without a lock', async () => {
@@ -57,6 +65,33 @@ describe('clustersFor', () => {
 
     expect(errorInstance).toBeInstanceOf(ClusterFailed);
     expect(counterexample![0].neighbours).toBeGreaterThan(3);
+  });
+
+  test('removes faults and options before it changes a time, and then takes few steps', async () => {
+    type Options = Omit<ClusterOptions, 'faults'> & { readonly faults: readonly PacedFault[] };
+    const isNeeded = ({ afterCalls, atMs, untilMs }: PacedFault): boolean =>
+      afterCalls > 0 && untilMs - atMs > 100;
+    const tried: Options[] = [];
+    const property = fc.property(clustersFor('kvraft'), (options) => {
+      tried.push(options as Options);
+      return !tried.at(-1)!.faults.some(isNeeded);
+    });
+    const { counterexample, numRuns } = await checkProperty(property, { seed: 1 });
+    const [first, ...steps] = tried.slice(numRuns - 1);
+    const times = ({ kind, atMs, untilMs }: PacedFault): string => `${kind} ${atMs} ${untilMs}`;
+    const original = first!.faults.map(times);
+    const retimed = steps.filter(({ faults }) =>
+      faults.some((one) => isNeeded(one) && !original.includes(times(one))),
+    );
+    const [fault] = (counterexample![0] as Options).faults;
+
+    expect(first!.faults.length).toBeGreaterThan(10);
+    expect(counterexample).toEqual([
+      { seed: first!.seed, allow: first!.allow, faults: [{ ...fault, atMs: 0 }] },
+    ]);
+    expect(fault!.untilMs).toBeLessThanOrEqual(200);
+    expect(new Set(retimed.map(({ faults }) => faults.length))).toEqual(new Set([1]));
+    expect(retimed.length).toBeLessThanOrEqual(5);
   });
 
   test('gives a counterexample that fails when pasted, and names the neighbours', async () => {
