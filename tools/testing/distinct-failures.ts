@@ -53,9 +53,10 @@ export class DistinctFailures {
 
   /** Stores a failure of the search. Prints the first at once, because shrinking takes time. */
   addFound(run: Run): void {
-    const { expected, reason = `expected a ${expected}` } = run.result;
+    const { expected, check, checkTitle = check, reason = `expected a ${expected}` } = run.result;
+    const which = checkTitle === undefined ? '' : ` the check "${checkTitle}"`;
     if (this.runs.size === 0)
-      this.print(`${seedText(run.result)} fails (before shrinking): ${reason}`);
+      this.print(`${seedText(run.result)} fails${which} (before shrinking): ${reason}`);
     this.add(run);
   }
 

@@ -50,7 +50,7 @@ test('a failure in a test can be replayed, and its regression passes after the f
   const [digest = 'no digest'] = /digest \w+/.exec(failed.text) ?? [];
 
   expect(failed.code).toBe(1);
-  expect(failed.text).toContain('fails (before shrinking): the balance is');
+  expect(failed.text).toMatch(/fails the check ".+" \(before shrinking\): the balance is/);
   for (const line of [rerun, 'replay .faultlab/latest', 'run regressions']) {
     expect(await faultlab(line)).toEqual({ code: 1, text: expect.stringContaining(digest) });
   }
@@ -131,3 +131,28 @@ test.each(['--pool=forks', '--pool=threads --config=linked.config.js'])(
     expect(text).toContain('4 failed | 1 passed');
   },
 );
+
+test('a property of withCluster announces its first failure, and a single run does not', () => {
+  const script = `
+    import * as fc from 'fast-check';
+    import { withCluster } from 'faultlab/testing/labs';
+    await withCluster('kv', {}, () => { throw new Error('alone'); }).catch(() => {});
+    let runs = 0;
+    const body = () => { throw new Error('run ' + ++runs); };
+    const property = fc.property(fc.integer({ min: 1, max: 9 }), fc.constant(0), async (seed) => {
+      await null;
+      await withCluster('kv', { seed }, body);
+    });
+    await fc.assert(property, { examples: [[9, 0]] }).catch(() => console.log(String(runs)));`;
+  fs.symlinkSync(join(root, 'node_modules/fast-check'), join(folder, 'node_modules/fast-check'));
+  fs.writeFileSync(join(folder, 'announce.js'), script);
+  const { stdout, stderr } = spawnSync(process.execPath, ['announce.js'], {
+    cwd: folder,
+    encoding: 'utf8',
+  });
+
+  expect(Number(stdout)).toBeGreaterThan(1);
+  expect(stderr).toMatch(
+    /^faultlab: a run of the property fails the check "the test passes" .*run 1\n$/,
+  );
+});
