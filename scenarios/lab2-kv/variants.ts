@@ -5,7 +5,7 @@ import { SERVER } from './cluster.ts';
 import { kvChaos } from './kv-chaos.ts';
 
 const lab: LabCluster<Phases> = {
-  chaos: kvChaos as Scenario<Phases>,
+  chaos: kvChaos,
   groups: () => [[SERVER]],
   isClerk: () => true,
 };

@@ -15,7 +15,8 @@ import { shrink } from '../testing/shrink.ts';
 import { twinOf, twinSpecs, type TwinSpec } from '../testing/twins.ts';
 import { Origin } from './origin.ts';
 import type { Runner } from './runner.ts';
-import { extentOf, ROUND_PARTS, startRound } from './search.ts';
+import { ROUND_PARTS } from './round.ts';
+import { extentOf, startRound } from './search.ts';
 
 const PROGRAMS_PER_WEAKNESS = process.env['FAULTLAB_DEEP'] === '1' ? Infinity : 2;
 

@@ -8,7 +8,8 @@ import { nodeHost } from '../../run/node-host.ts';
 import { runPlan, type Run } from '../../run/run-plan.ts';
 import { shrink } from '../../testing/shrink.ts';
 import type { Runner } from '../runner.ts';
-import { ROUND_PARTS, PART_ORDER, startRound } from '../search.ts';
+import { PART_ORDER, ROUND_PARTS } from '../round.ts';
+import { startRound } from '../search.ts';
 
 const NODES = fleet('s', 3);
 const BEAT_MS = 20;
