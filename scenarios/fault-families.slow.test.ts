@@ -42,7 +42,7 @@ async function effectiveFaults(name: string, seed: number): Promise<FaultAction[
   );
 }
 
-/** Yields runs of the default sweep of any solution: a few ungraded ones, and then its own seeds. */
+/** Yields runs of the default sweep of any solution: a few ungraded ones, then its own seeds. */
 function* runsOfSweep(lab: Lab): Generator<[scenario: string, seed: number]> {
   const pack = labPacks[LABS.indexOf(lab)]!;
   for (const [name, { isForSolutions }] of Object.entries(pack.ungradedTests!))

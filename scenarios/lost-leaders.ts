@@ -63,7 +63,7 @@ export function withLostLeaders(
   return { faults: markDrawn(faults), clients: timed };
 }
 
-/** Draws outages in quick succession, so that one often hits the successor from the previous one. */
+/** Draws outages in quick succession, so that they often hit a leader that is still new. */
 function drawOutages(random: Random, phases: Phases, { groups }: LedCluster): Outage[] {
   const { fromMs, untilMs: endMs } = chaosWindow(phases);
   const outages: Outage[] = [];

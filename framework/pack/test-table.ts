@@ -43,7 +43,8 @@ export interface TestOptions {
  * The ungraded scenarios that a sweep treats differently from the others, by name. A scenario gets
  * `seeds` per hundred seeds of the sweep if it alone reaches some code, even if it is unlisted.
  * With `isForSolutions`, a sweep of a user's solution runs it too, so it may need only what the
- * lab's main scenario does. `skippedAs` leaves a scenario out and says what it is, such as `a measurement`.
+ * lab's main scenario does. `skippedAs` leaves a scenario out and says what it is, such as
+ * `a measurement`.
  */
 export type UngradedTests = Readonly<
   Record<
