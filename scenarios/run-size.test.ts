@@ -20,9 +20,14 @@ test.each<[string, JsonObject, RegExp]>([
   await expect(run()).rejects.toThrow(message);
 });
 
-test("the largest workload is accepted, and a user's scenario has no limit", () => {
+test('the largest workload is accepted, and parameters of unknown meaning have no limit', () => {
   const scenario = registry.scenario('kv/chaos');
 
   expect(() => checkRunSize(scenario, { clients: 100, operations: 4000 })).not.toThrow();
-  expect(() => checkRunSize({ ...scenario, isBuiltIn: false }, { operations: 1e9 })).not.toThrow();
+  expect(() =>
+    checkRunSize(
+      { ...scenario, hasCourseDefaults: false, experiment: undefined },
+      { operations: 1e9 },
+    ),
+  ).not.toThrow();
 });

@@ -1,5 +1,5 @@
 /** Tests that the commands and the library keep the faults and settings of a user's scenario. */
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { packageFile } from '../../framework/common/node-package-file.ts';
@@ -42,7 +42,8 @@ const OPTIONS = ['--latency 5ms', '--pause s@0ms..1ms', '--vary disk=lossy,torn'
 
 describe('an option changes only what it names', () => {
   const isolated = scenario(
-    "world: { faults: [{ id: 'apart', kind: 'partition', atMs: 0, groups: [['s'], ['c']] }] },",
+    'autoFaults: false, ' +
+      "world: { faults: [{ id: 'apart', kind: 'partition', atMs: 0, groups: [['s'], ['c']] }] },",
     "t.expect('is silent', (await add()) === undefined);",
   );
   const searched = scenario('autoFaults: { all: false, loss: true },', COUNTS_ONCE);
@@ -56,13 +57,13 @@ describe('an option changes only what it names', () => {
     expect((await sweep(`${searched} ${option} --faults none`)).code).toBe(0);
   });
 
-  test('a row has the seeds of its own sweep, and says if it is not searched', async () => {
+  test('a row has the seeds of its own sweep', async () => {
     const script = `async run(t) { await t.sleep(500); t.restart('s'); ${CALL} },`;
-    const scripted = scenario(script, COUNTS_ONCE);
+    const scripted = scenario(`autoFaults: false, ${script}`, COUNTS_ONCE);
     const compare = async (file: string): Promise<string> =>
       (await run(`sweep ${file} --vary disk=lossy --jobs 1 --bail`, { cwd })).out;
 
-    expect(await compare(scripted)).toMatch(/seeds 1\.\.100\n[^]*faults not tried/);
+    expect(await compare(scripted)).toContain('seeds 1..100\n');
     expect(await compare(searched)).toContain('seeds 1..10\n');
   });
 
@@ -100,33 +101,107 @@ describe('an option changes only what it names', () => {
   });
 });
 
-describe('a scenario whose script', () => {
+describe('a scenario with faults of its own says whether to search', () => {
   const script = (body: string): string => `async run(t) { await t.sleep(500); ${body} },`;
-  const afterClients = (body: string): string => script(`await t.clientsDone(); ${body}`);
+  const restart = script(`t.restart('s'); ${CALL}`);
+  const delay = "{ kind: 'delay', atMs: 0, extraMs: [1, 1] }";
+  const options = { seed: 1, runs: 20, regressions: false, quiet: true } as const;
+  const property = async (file: string, more = {}): Promise<string> =>
+    await testProperty(await loadScenario(join(cwd, file)), { ...options, ...more }).then(
+      () => 'pass',
+      (error: Error) => error.message,
+    );
+  const question = /has faults of its own[^]*\n {2}autoFaults: \{\},.*\n {2}autoFaults: false,/;
 
   test.each([
-    ['calls after a fault is not searched', script(`t.restart('s'); ${CALL}`), true],
-    ['asserts after it is not searched', script("t.restart('s'); t.expect('up', true);"), true],
-    ['calls around it is not searched', script(`${CALL} t.restart('s'); t.heal(); ${CALL}`), true],
-    ['restarts after its clients is not searched', afterClients(`t.restart('s'); ${CALL}`), true],
-    ['sets autoFaults is searched', `autoFaults: {}, ${script(`t.restart('s'); ${CALL}`)}`, false],
-    ['ends with a fault is searched', script(`${CALL} t.restart('s');`), false],
-    ['calls only after heal is searched', script(`t.restart('s'); t.heal(); ${CALL}`), false],
-    ['restarts after heal is searched', script(`${CALL} t.heal(); t.restart('s'); ${CALL}`), false],
-    [
-      'restarts after keepHealthy is searched',
-      script(`${CALL} t.keepHealthy(['s']); t.restart('s'); ${CALL}`),
-      false,
-    ],
-  ])('%s', async (_, fields, passes) => {
+    ['lists one', `world: { faults: [${delay}] },`],
+    ['draws one', `plan: () => ({ faults: [${delay}] }),`],
+    ['injects one', restart],
+    ['injects one after healing', script(`t.heal(); t.restart('s'); ${CALL}`)],
+  ])('if it %s', async (_, fields) => {
     const file = scenario(fields, COUNTS_ONCE);
-    const { code, out } = await sweep(file);
-    const options = { seed: 1, runs: 20, regressions: false, quiet: true } as const;
-    const report = await testProperty(await loadScenario(join(cwd, file)), options).catch(() => {});
+    const { code, err } = await sweep(file);
 
-    expect([code === 0, report !== undefined]).toEqual([passes, passes]);
-    for (const text of passes ? [out, report!.text] : [])
-      expect(text).toContain('faults not tried');
+    expect([code, err]).toEqual([64, expect.stringMatching(question)]);
+    expect(await property(file)).toMatch(question);
+  });
+
+  test.each([
+    ['{}', 1, /counts once/],
+    ['false', 0, /^pass$/],
+  ])('with autoFaults: %s', async (value, code, outcome) => {
+    const file = scenario(`autoFaults: ${value}, ${restart}`, COUNTS_ONCE);
+
+    expect((await sweep(file)).code).toBe(code);
+    expect(await property(file)).toMatch(outcome);
+  });
+
+  test('unless an option answers, or nothing is searched', async () => {
+    const file = scenario(restart, COUNTS_ONCE);
+
+    expect((await sweep(`${file} --faults auto`)).code).toBe(1);
+    expect((await sweep(`${file} --faults none`)).code).toBe(0);
+    expect((await run(`run ${file}`, { cwd })).code).toBe(0);
+    expect(await property(file, { autoFaults: false })).toBe('pass');
+  });
+
+  test('but the restart of a node that has exited is no fault', async () => {
+    const exits = `t.addNode('job', (env) => { if (env.incarnation === 1) process.exit(0); });`;
+    const file = scenario(script(`${exits} await t.sleep(10); t.restart('job');`), COUNTS_ONCE);
+    const { code, out } = await sweep(file);
+
+    expect([code, out]).toEqual([1, expect.stringContaining('counts once')]);
+  });
+});
+
+describe('a seed names one run', () => {
+  const file = scenario('', COUNTS_ONCE);
+  const resultOf = async (seed: string, more = ''): Promise<{ seed: string; digest: string }> =>
+    JSON.parse((await run(`run ${file} --seed ${seed} --json${more}`, { cwd })).out);
+
+  test('in the headline of a search', async () => {
+    const { out } = await run(`sweep ${file} --count 4 --shard 2/2 --bail --no-shrink`, { cwd });
+    const [, seed, digest] = /^VIOLATION .* seed (\d+\+\d+) .* digest (\w+)$/m.exec(out)!;
+
+    expect(await resultOf(seed!)).toMatchObject({ seed, digest, verdict: 'violation' });
+  });
+
+  test.each([1, 2])('in a property with %i threads', async (jobs) => {
+    const late = scenario(
+      'autoFaults: { all: false, loss: true },',
+      "const replies = [await add(), await add(), await add()]; t.expect('one', replies.some(Boolean));",
+    );
+    const options = { seed: 7, runs: 500, jobs, regressions: false, quiet: true } as const;
+    const message = await testProperty(await loadScenario(join(cwd, late)), options).catch(String);
+    const [, seed] = /from seed (7-\d+\+\d+)/.exec(message as string)!;
+    const { out } = await run(`run ${late} --seed ${seed} --json`, { cwd });
+
+    expect(JSON.parse(out)).toMatchObject({ seed, verdict: 'violation' });
+  });
+
+  test('and a run that the search does not reach is an error', async () => {
+    const passing = scenario(
+      'autoFaults: { all: false, pause: true },',
+      "await add(); t.expect('runs', true);",
+    );
+    const errorOf = async (name: string): Promise<unknown> => {
+      const { code, err } = await run(`run ${name} --seed 1+9999`, { cwd });
+      return [code, /does not reach 1\+9999, because it (.*) 1\+\d+/.exec(err)?.[1]];
+    };
+
+    expect(await errorOf(file)).toEqual([64, 'fails earlier, at']);
+    expect(await errorOf(passing)).toEqual([64, 'ends at']);
+  });
+
+  test('and an edited plan says that it is another run', async () => {
+    const { out } = await run(`run ${file} --seed 5 --json`, { cwd });
+    const path = join(cwd, (JSON.parse(out) as { folder: string }).folder, 'plan.json');
+    writeFileSync(
+      path,
+      readFileSync(path, 'utf8').replace('"streamSeed": "5"', '"streamSeed": "6"'),
+    );
+
+    expect((await run(['replay', path], { cwd })).out).toContain('varied from seed 5');
   });
 });
 
@@ -152,12 +227,11 @@ describe("the search's faults continue during a final restart", () => {
     expect((await sweep(`${scenario(script, 'await add();')} --faults auto`)).code).toBe(1);
   });
 
-  test('if a test sets autoFaults, and not otherwise', async () => {
+  test('if a test sets autoFaults', async () => {
     const loaded = await loadScenario(join(cwd, scenario(script, 'await add();')));
     const options = { seed: 1, runs: 60, regressions: false, quiet: true } as const;
 
     await expect(testProperty(loaded, { ...options, autoFaults })).rejects.toThrow('remembers');
-    expect((await testProperty(loaded, options)).search).toBeUndefined();
   });
 });
 

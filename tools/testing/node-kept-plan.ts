@@ -38,8 +38,8 @@ const drafts = new Map<string, string>();
  * @returns the path of the plan file
  * @throws FileError if it cannot be written
  */
-export function keepPlan(plan: Plan, result: RunResult, name: string): string {
-  const first = resolve(runFolder(plan.scenario, `test-${name}`));
+export function keepPlan(plan: Plan, result: RunResult, name: string, root?: string): string {
+  const first = resolve(runFolder(plan.scenario, `test-${name}`, root));
   const index = saved.getOrInsertComputed(first, () => new FailureNumbers()).of(result);
   const usual = index === 0 ? first : `${first}-failure-${index + 1}`;
   const draft = drafts.get(usual);
@@ -52,7 +52,7 @@ export function keepPlan(plan: Plan, result: RunResult, name: string): string {
   const stored = { ...result, ...runOrigin(plan) };
   writeFile(join(folder, 'result.json'), `${JSON.stringify(stored, undefined, 2)}\n`);
   writeFile(file, planText(plan));
-  pointTo(folder);
+  pointTo(folder, root);
   return file;
 }
 

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import type { Env } from '../../../sim/index.ts';
@@ -104,6 +105,26 @@ const withFlaws = (flaws: Flaws) => ({ layers: { startStore: serverWith(flaws) }
 const idleRole = (crashes: string) => ({ nodes: () => fleet('s', 3), start() {}, crashes });
 
 describe('the standard scenarios', () => {
+  test('do not depend on isBuiltIn', () => {
+    const plansOf = ({ scenarios }: Pack): unknown[] => scenarios.map((one) => makePlan(one, '5'));
+
+    expect(plansOf(defineStore({ isBuiltIn: true }))).toEqual(plansOf(store));
+    expect(scenarioOf(store, 'dense-faults')).toBeDefined();
+  });
+
+  test('have an adverse load in every fifth seed, unless the system turns it off', () => {
+    const mild = defineStore({ hasAdverseLoad: false });
+    const isAdverse = (seed: string): boolean =>
+      !isDeepStrictEqual(
+        ...([store, mild].map((pack) => makePlan(scenarioOf(pack, 'chaos'), seed)) as [
+          unknown,
+          unknown,
+        ]),
+      );
+
+    expect(['4', '5'].map(isAdverse)).toEqual([false, true]);
+  });
+
   test.each(store.scenarios.map(({ name }) => name))('%s passes a correct system', async (name) => {
     const scenario = store.scenarios.find((one) => one.name === name)!;
 

@@ -7,12 +7,11 @@ import fs, {
   readFileSync,
   readlinkSync,
   rmSync,
-  statSync,
   symlinkSync,
 } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { quietPlan, Trace } from '../../../sim/index.ts';
 import type { HistoryLine } from '../../definitions/define/history.ts';
@@ -68,21 +67,25 @@ test('a history of several megabytes is written line by line, and nothing is los
   expect(lines.at(-1)).toBe('');
 });
 
-test('a long experiment is stored once under both names, and a later run leaves it whole', () => {
-  const input = 'x'.repeat(300_000);
-  const history: HistoryLine[] = [
-    { id: 0, client: 'c', input, invoked: 0, invokedUs: 0, status: 'pending' },
-  ];
-  const experiment = { name: 'b', settings: { time: ['120s'] }, params: {}, world: {} };
-  const shared = runFolder('a/b', '1', root);
-  const own = writeRun(shared, { ...report, history, plan: { ...plan, experiment } }, root)!;
-  const isOneFile = (name: string): boolean =>
-    statSync(join(own, name)).ino === statSync(join(shared, name)).ino;
+test('a saved failure stays, and the same run is saved only once', () => {
+  const usual = runFolder('a/b', '1', root);
+  const save = (verdict: RunResult['verdict'], digest: string): string => {
+    const result = { verdict, expected: 'pass', digest } as RunResult;
+    return basename(writeRun(usual, { ...report, result }, root)!);
+  };
 
-  expect(['history.jsonl', 'plan.json'].map(isOneFile)).toEqual([true, false]);
-  writeRun(shared, report, root);
-  expect(readFileSync(join(own, 'history.jsonl'), 'utf8')).toContain(input);
-  expect(readFileSync(join(shared, 'history.jsonl'), 'utf8')).not.toContain(input);
+  expect([save('pass', 'p'), save('violation', 'a'), save('violation', 'a')]).toEqual([
+    '1',
+    '1',
+    '1',
+  ]);
+  expect([save('pass', 'p'), save('pass', 'q')]).toEqual(['1=pass', '1=pass']);
+  const other = save('violation', 'b');
+  expect(other).toMatch(/^1=[\da-f]{8}$/);
+  expect(basename(readlinkSync(join(root, 'latest')))).toBe(other);
+  expect(readFileSync(join(usual, 'result.json'), 'utf8')).toContain('"digest": "a"');
+  rmSync(usual, { recursive: true });
+  expect(save('violation', 'b')).toBe(other);
 });
 
 test('a trace above the limit is left out with a note, and the rest of the run is saved', () => {
