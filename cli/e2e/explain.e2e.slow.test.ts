@@ -62,7 +62,8 @@ test('run explains a shrunk run and saves its plan, unless --no-shrink is given'
 
   expect(out).toMatch(/This is a shrunk run[^]*what happened[^]*rerun .*--seed 2/);
   const digest = /digest (\w+)/.exec(original.out)![1]!;
-  expect(out.split('\n')[0]).toBe(`VIOLATION  raft/chaos-5  seed 2  digest ${digest}`);
+  expect(out.split('\n')[0]).toBe('VIOLATION  raft/chaos-5  seed 2');
+  expect(out).toContain(`digest ${digest} (seed 2)`);
   expect(out.match(/s\d restarted without.*/g)).toEqual([shrunk.reason]);
   expect(dataOf('shrunk.html').match(/(?<="digest":")\w+/g)).toEqual([shrunk.digest, digest]);
   expect(original.out).not.toContain('shrunk');
@@ -103,7 +104,7 @@ test('Ctrl-C ends the shrinking, and the report still has a timeline', async () 
   const { out, code } = await done;
 
   expect(code).toBe(130);
-  expect(out).toMatch(/digest[^]*what happened[^]*rerun /);
+  expect(out).toMatch(/^VIOLATION[^]*what happened[^]*rerun /);
 });
 
 test.each([

@@ -179,6 +179,15 @@ describe('a seed names one run', () => {
     expect(JSON.parse(out)).toMatchObject({ seed, verdict: 'violation' });
   });
 
+  test('that never returns', async () => {
+    const looping = scenario('', 'if ((await add()) === undefined) for (;;);');
+    const options = { cwd, env: { FAULTLAB_HANG_MS: '300' } };
+    const { out } = await run(`sweep ${looping} --count 1 --jobs 1 --no-shrink`, options);
+    const [, seed] = /^CRASH .* seed (1\+\d+)/m.exec(out)!;
+
+    expect((await run(`run ${looping} --seed ${seed}`, options)).out).toContain(`seed ${seed}`);
+  });
+
   test('and a run that the search does not reach is an error', async () => {
     const passing = scenario(
       'autoFaults: { all: false, pause: true },',

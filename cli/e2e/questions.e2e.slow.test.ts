@@ -241,13 +241,14 @@ test("--grep --json gives a request's sender or a call's start as the cause", as
   expect(lines.filter(({ cause }) => cause === '')).toEqual([]);
 });
 
-test('a terminal gets only the report, which follows a value into its call', async () => {
+test('a terminal and a pipe get only the report, which follows a value into its call', async () => {
   const env = { NODE_OPTIONS: '--import=data:text/javascript,process.stdout.isTTY=true' };
   const { code, out } = await start('replay till.ts', { cwd, env }).done;
 
   expect(code).toBe(1);
   expect(out).toMatch(/^VIOLATION[^]*> +9 \|[^]*> +4 \|[^]*--from 0/);
-  expect((await faultlab('replay till.ts')).out).toMatch(/^event +ms[^]*VIOLATION/m);
+  expect((await faultlab('replay till.ts')).out).toBe(out);
+  expect((await faultlab('replay till.ts --from 0')).out).toMatch(/^event +ms[^]*VIOLATION/m);
 });
 
 test('below lab 4, an unchanged Raft appears only on request, and no check does', async () => {

@@ -49,7 +49,9 @@ describe('shrink', () => {
     expect(out).toMatch(/^ {5}events +\d{3} +\d\d$/m);
     expect(readFileSync(join(shrunk, 'plan.json'), 'utf8')).toMatch(/"profile": "\S*steady"/);
     expect(out).not.toContain('loses messages at random');
-    expect(out).toMatch(/^VIOLATION {2}lock\/chaos {2}seed 1 {2}digest \w+\n.* acquired lock /);
+    expect(out).toMatch(
+      /^VIOLATION {2}lock\/chaos {2}shrunk from seed 1 {2}digest \w+\n.* acquired lock /,
+    );
     expect(out).toContain('npx faultlab view .faultlab/lock/chaos/1-shrunk\n');
     expect(readdirSync(shrunk).toSorted()).toEqual([
       'history.jsonl',

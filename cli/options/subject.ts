@@ -98,7 +98,7 @@ export function subject(what: string, options: SubjectOptions): Subject {
     }
     const { seed = '1' } = options;
     if (seed === '') throw new UsageError('--seed is empty; give a number or a string');
-    const job: Job = { from: { seed }, isTraced: true };
+    const job: Job = { from: { seed, isTyped: true }, isTraced: true };
     return { scenario: what, choices: options, isOtherCode, job };
   }
   const given = FIXED_BY_PLAN.find((name) => options[name] !== undefined);

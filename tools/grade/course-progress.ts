@@ -1,5 +1,6 @@
 /** Tracks a student's progress through the labs across edits, and chooses the next test to run. */
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
+import { sweptSeed } from '../../framework/definitions/define/run-seed.ts';
 import type { Stub } from '../../framework/loader/user-code/stubs.ts';
 import type { GradedTest } from './grading.ts';
 
@@ -112,7 +113,7 @@ export class CourseProgress {
       ? { ...result, kind: 'unwritten', part: test.part }
       : result;
     this.results.set(test.name, { version, result: shown });
-    if (result.kind === 'failed') this.failedSeeds.set(test.name, result.result.seed);
+    if (result.kind === 'failed') this.failedSeeds.set(test.name, sweptSeed(result.result));
   }
 
   /** Returns the test that failed before the last edit and its seed, if that seed now passes. */

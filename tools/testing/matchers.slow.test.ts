@@ -139,7 +139,9 @@ describe('in a property', () => {
     const file = /rerun +npx faultlab replay (\S+) /.exec(text)?.[1] ?? '';
 
     expect(message).toMatch(/\{ seed: 5, path: "[\d:]+", endOnFailure: true \}/);
-    expect(text).toMatch(/^VIOLATION {2}lock\/chaos {2}seed generated-\d+ .*\n.* acquired lock /);
+    expect(text).toMatch(
+      /^VIOLATION {2}lock\/chaos {2}varied from seed generated-\d+ .*\n.* acquired lock /,
+    );
     // The file must hold the smallest plan, not an earlier one.
     expect(readPlan(file)).toEqual({ ...shown, code: { specimen: 'LK1' } });
     expect(shown.clients.flatMap(({ intents }) => intents).length).toBeLessThan(6);

@@ -6,7 +6,12 @@ import { FailureNumbers } from '../../framework/definitions/judge/failure-key.ts
 import type { Plan } from '../../framework/definitions/define/plan.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
-import { planHash, pointTo, runFolder } from '../../framework/report/store/node-output-folder.ts';
+import {
+  OUTPUT,
+  planHash,
+  pointTo,
+  runFolder,
+} from '../../framework/report/store/node-output-folder.ts';
 import { orFileError } from '../../framework/report/store/node-file-errors.ts';
 import { failureIn, freeFolder } from '../../framework/report/store/node-saved-failures.ts';
 import { runOrigin } from '../../framework/report/store/node-run-origin.ts';
@@ -24,11 +29,40 @@ export function testName(task: VitestTask | undefined, run: Pick<Run, 'plan' | '
   return planHash(task?.context === undefined ? [process.argv[1], own] : task.id).slice(0, 8);
 }
 
-/** The distinct failures that have been saved under each name. */
-const saved = new Map<string, FailureNumbers>();
+/** The failures that one process has saved. */
+export class KeptPlans {
+  private readonly root: string;
+  /** The distinct failures under each name. */
+  private readonly saved = new Map<string, FailureNumbers>();
+  /** For each of those failures, the folder that this process has last filled with a new run. */
+  private readonly drafts = new Map<string, string>();
 
-/** For each of those failures, the folder that this process has last filled with a new run. */
-const drafts = new Map<string, string>();
+  constructor(root: string = OUTPUT) {
+    this.root = root;
+  }
+
+  /** See {@link keepPlan}. */
+  keep(plan: Plan, result: RunResult, name: string): string {
+    const { root, saved, drafts } = this;
+    const first = resolve(runFolder(plan.scenario, `test-${name}`, root));
+    const index = saved.getOrInsertComputed(first, () => new FailureNumbers()).of(result);
+    const usual = index === 0 ? first : `${first}-failure-${index + 1}`;
+    const draft = drafts.get(usual);
+    if (draft !== undefined)
+      orFileError(draft, () => rmSync(draft, { recursive: true, force: true }));
+    const folder = relative('.', freeFolder(usual, result));
+    if (failureIn(folder) === undefined) drafts.set(usual, resolve(folder));
+    else drafts.delete(usual);
+    const file = join(folder, 'plan.json');
+    const stored = { ...result, ...runOrigin(plan) };
+    writeFile(join(folder, 'result.json'), `${JSON.stringify(stored, undefined, 2)}\n`);
+    writeFile(file, planText(plan));
+    pointTo(folder, root);
+    return file;
+  }
+}
+
+const kept = new KeptPlans();
 
 /**
  * Saves the plan and result of a failed test run, so that it can be replayed. While a property
@@ -38,22 +72,8 @@ const drafts = new Map<string, string>();
  * @returns the path of the plan file
  * @throws FileError if it cannot be written
  */
-export function keepPlan(plan: Plan, result: RunResult, name: string, root?: string): string {
-  const first = resolve(runFolder(plan.scenario, `test-${name}`, root));
-  const index = saved.getOrInsertComputed(first, () => new FailureNumbers()).of(result);
-  const usual = index === 0 ? first : `${first}-failure-${index + 1}`;
-  const draft = drafts.get(usual);
-  if (draft !== undefined)
-    orFileError(draft, () => rmSync(draft, { recursive: true, force: true }));
-  const folder = relative('.', freeFolder(usual, result));
-  if (failureIn(folder) === undefined) drafts.set(usual, resolve(folder));
-  else drafts.delete(usual);
-  const file = join(folder, 'plan.json');
-  const stored = { ...result, ...runOrigin(plan) };
-  writeFile(join(folder, 'result.json'), `${JSON.stringify(stored, undefined, 2)}\n`);
-  writeFile(file, planText(plan));
-  pointTo(folder, root);
-  return file;
+export function keepPlan(plan: Plan, result: RunResult, name: string): string {
+  return kept.keep(plan, result, name);
 }
 
 /**

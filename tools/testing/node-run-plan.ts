@@ -101,25 +101,13 @@ export function planInTest(
   seed: string,
   options: PlanOverrides & InCall,
 ): Promise<Plan> {
-  return withPlans(scenario, options, (draw) => draw(seed));
-}
-
-/** Like {@link planInTest}, for a function that draws any number of plans. */
-export function withPlans<T>(
-  scenario: Scenario,
-  options: PlanOverrides & InCall,
-  work: (draw: (seed: string) => Plan) => T,
-): Promise<T> {
-  let latest = '';
   return withinLimits(
-    ({ monitor }) =>
-      work((seed) => {
-        latest = seed;
-        monitor?.({ id: 'the plan of the scenario', incarnation: 0 }, 0, 0);
-        return makePlan(scenario, seed, options);
-      }),
+    ({ monitor }) => {
+      monitor?.({ id: 'the plan of the scenario', incarnation: 0 }, 0, 0);
+      return makePlan(scenario, seed, options);
+    },
     ({ message }) => {
-      throw new UserCodeError(`${scenario.name} seed ${latest}: ${message}`);
+      throw new UserCodeError(`${scenario.name} seed ${seed}: ${message}`);
     },
     options.call,
   );

@@ -223,7 +223,7 @@ describe('grading a system', () => {
       'store/near-timeouts search',
     ]);
     expect(tests.filter(({ faults }) => !faults).map(({ name }) => name)).toEqual(
-      store.scenarios.map(({ name }) => name),
+      store.scenarios.map(({ name }) => name).filter((name) => name !== 'store/dense-faults'),
     );
   });
 

@@ -14,9 +14,14 @@ export function sweptSeed({ seed }: { readonly seed: string }): string {
   return searchedRunOf(seed)?.search ?? seed;
 }
 
+/** Returns the seed of one run of a search. Runs are numbered from 1. */
+export function searchedSeed(search: string, run: number): string {
+  return `${search}+${run}`;
+}
+
 /** Gives a plan of a search the seed of its own run. Its `streamSeed` keeps the run the same. */
 export function asSearchedRun(plan: Plan, run: number): Plan {
-  return { ...plan, seed: `${plan.seed}+${run}`, drawnSeed: plan.drawnSeed ?? plan.seed };
+  return { ...plan, seed: searchedSeed(plan.seed, run), drawnSeed: plan.drawnSeed ?? plan.seed };
 }
 
 /** Names a run for a headline. Only its plan file repeats a run that was derived from another. */

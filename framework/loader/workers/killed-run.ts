@@ -1,4 +1,5 @@
 import { formatUs, Trace } from '../../../sim/index.ts';
+import { searchedSeed, sweptSeed } from '../../definitions/define/run-seed.ts';
 import { signatureOf, type Finding, type KnownFailure } from '../../definitions/define/verdict.ts';
 import type { JobReport, Killed, FixtureInfo } from '../../harness/job/job.ts';
 import { shortenMiddle } from '../../common/shorten.ts';
@@ -67,14 +68,16 @@ export function killedRun(
   seed: string,
   killed: Killed,
 ): JobReport {
-  const { finding, plan, wallMs } = killed;
+  const { finding, plan, wallMs, searchedRun = 0 } = killed;
   const { verdict, check, message: reason, where, stack, event, note } = finding;
   return {
     plan,
     result: {
       format: 1,
       scenario: info.name,
-      seed,
+      seed:
+        plan?.seed ?? (searchedRun === 0 ? seed : searchedSeed(sweptSeed({ seed }), searchedRun)),
+      ...(plan?.derivation && { derivation: plan.derivation }),
       verdict,
       expected: info.expect,
       check,

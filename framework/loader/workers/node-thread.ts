@@ -203,6 +203,8 @@ export class Thread {
 
   private settleKilled(finding: Finding): void {
     const wallMs = Math.round(performance.now() - this.askedAtMs);
-    this.settle?.({ kind: 'killed', finding, plan: this.plan, wallMs, seed: this.runningSeed });
+    const { plan, runningSeed: seed } = this;
+    const searchedRun = seed === undefined ? 0 : this.watchdog.searchedRun;
+    this.settle?.({ kind: 'killed', finding, plan, wallMs, seed, searchedRun });
   }
 }

@@ -22,11 +22,12 @@ const STEP = 7;
 const HUNG_STEP = 8;
 /** The reader sets this to 1 to ask for a new status of the run. */
 const WANTS_STATUS = 9;
+const SEARCHED_RUN = 10;
 /**
  * The number of 32-bit integers at the start of the shared memory. It is even, so that the 64-bit
  * time that follows them is aligned.
  */
-const INTS = 10;
+const INTS = 12;
 const NAME_BYTES = 1024;
 const TIME_OFFSET = INTS * 4;
 const NAME_OFFSET = TIME_OFFSET + 8;
@@ -116,6 +117,11 @@ export class WatchdogWriter {
   /** Records which seed of the current request is starting. */
   startSeed(index: number): void {
     this.ints[SEED_INDEX] = index;
+    this.startSearchedRun(0);
+  }
+
+  startSearchedRun(number: number): void {
+    this.ints[SEARCHED_RUN] = number;
   }
 
   /** Records that no code under test is running. */
@@ -171,6 +177,11 @@ export class WatchdogReader {
   /** The operating system's ID of the worker thread, or 0 if it is unknown. */
   get systemThreadId(): number {
     return this.ints[THREAD] as number;
+  }
+
+  /** The number of the current run in its seed's search, or 0 outside a search. */
+  get searchedRun(): number {
+    return this.ints[SEARCHED_RUN]!;
   }
 
   /** The index of the running seed among those of the current request. */

@@ -1,4 +1,5 @@
 import pc from 'picocolors';
+import { seedText } from '../../definitions/define/run-seed.ts';
 import { fieldsText } from '../../common/value-text.ts';
 import { failureLine } from '../failed-check.ts';
 import { Messages } from '../../explain/trace/messages.ts';
@@ -67,8 +68,8 @@ export function comparisonLines(comparison: Comparison, width: number): string[]
 }
 
 function head(side: string, { name, result }: ComparedRun, width: number): string[] {
-  const { scenario, seed, verdict, check, digest } = result;
-  const what = `${scenario} seed ${seed}${name === '' ? '' : `, ${name}`}`;
+  const { scenario, verdict, check, digest } = result;
+  const what = `${scenario} ${seedText(result)}${name === '' ? '' : `, ${name}`}`;
   const [first = '', ...more] = fold(what, width - side.length - 2);
   const found = check === undefined ? '' : failureLine(result);
   return [

@@ -1,4 +1,5 @@
 import { isAsExpected, type RunResult } from '../../definitions/judge/result.ts';
+import { sweptSeed } from '../../definitions/define/run-seed.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
 import { attributes, escaped } from './xml.ts';
 import { sum } from '../../common/sum.ts';
@@ -8,8 +9,9 @@ import type { OtherRun } from '../../harness/sweep/other-tests.ts';
 
 /** Converts one seed of a sweep to a test case. */
 export function junitCase(result: RunResult): TestCase {
-  const { scenario: suite, seed, wallMs, expected, story = [] } = result;
-  const identity = { suite, name: `seed ${seed}`, wallMs };
+  const { scenario: suite, wallMs, expected, story = [] } = result;
+  // A case keeps its name from one commit to the next, wherever its search ends.
+  const identity = { suite, name: `seed ${sweptSeed(result)}`, wallMs };
   if (isAsExpected(result)) return identity;
   const details = [
     ...(expected === 'pass' ? [] : [`expected: ${expected}`]),

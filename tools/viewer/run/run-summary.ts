@@ -23,7 +23,7 @@ export function summarizeRun(model: RunModel): RunSummary {
   const { data, faults, story, shortTime } = model;
   const { endUs, timeUs } = data;
   const { result, version } = data.about;
-  const { scenario, seed, verdict, reason } = result;
+  const { scenario, seed, derivation, verdict, reason } = result;
   const axisOf = (bounds: TimeWindow): Axis => ({
     events: timeUs,
     bounds,
@@ -39,7 +39,7 @@ export function summarizeRun(model: RunModel): RunSummary {
       name: result.experiment ?? scenario,
       note: [
         `seed ${seed}`,
-        ...(version === 'shrunk' ? [version] : []),
+        ...[version === 'shrunk' ? version : (derivation ?? [])].flat(),
         ...runCaveats(result),
       ].join('; '),
       violation: reason === undefined ? undefined : { kind: failureTitle(result), reason },
