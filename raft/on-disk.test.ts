@@ -5,9 +5,13 @@ import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { type Env, type FaultAction, World } from '../sim/index.ts';
 import type { ApplyMessage, Raft } from './contract.ts';
 import type { Durable } from './core/state.ts';
-import { makeRaft } from './server.ts';
+import { ports } from './ports.ts';
+import { raftOf } from './server.ts';
 import { diskPersister } from './storage/disk-persister.ts';
 import { diskStorage, type StateDisk } from './storage/disk-storage.ts';
+import { paperRules } from './testing/paper-rules.ts';
+
+const makeRaft = raftOf({ rules: paperRules, ports });
 
 interface Seen {
   /**

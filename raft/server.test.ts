@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { UNKNOWN, type Env, type LaterReply, type Peer } from '../sim/index.ts';
 import { type ApplyMessage, CommandTooLarge, type Raft } from './contract.ts';
-import { rules } from './core/rules.ts';
 import { ports } from './ports.ts';
 import { raftOf } from './server.ts';
 import { DamagedState } from './storage/record.ts';
 import { MemoryPersister } from './testing/memory-persister.ts';
+import { paperRules } from './testing/paper-rules.ts';
 
 interface Sent {
   readonly at: number;
@@ -34,7 +34,7 @@ class Bench {
       if (isDiskSlow) this.unwritten.push(() => storage.persist(changes, whole, done));
       else storage.persist(changes, whole, done);
     };
-    const make = raftOf({ rules, ports: { ...ports, persist } });
+    const make = raftOf({ rules: paperRules, ports: { ...ports, persist } });
     const env = {
       // The fake env has no now(), because the election timer must use the monotonic clock.
       monotonic: () => this.now,

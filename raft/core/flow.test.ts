@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
 import { answered, leader, log, persisted, started, voted } from '../testing/build.ts';
+import { paperRules } from '../testing/paper-rules.ts';
 import { Core } from './core.ts';
 import type { Effects } from './effects.ts';
 import type { AppendEntriesArgs } from './messages.ts';
-import { rules } from './rules.ts';
 import { NOTHING } from './state.ts';
 
 test.each([
   [true, [[], [1, 2], [3], []]],
   [false, [[], [], [], []]],
 ])('if announcesCommit is %s, acknowledgements send the commit to %j', (announces, expected) => {
-  const core = new Core({ ...rules, announcesCommit: () => announces }, 0, 5, NOTHING);
+  const core = new Core({ ...paperRules, announcesCommit: () => announces }, 0, 5, NOTHING);
   core.step({ type: 'ElectionTimeout' });
   persisted(core);
   for (const from of [1, 2]) voted(core, from);

@@ -1,8 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { paperRules } from '../testing/paper-rules.ts';
 import { type Action, runActions, type RunOptions } from '../testing/random-run.ts';
 import { runTranscript } from '../testing/transcript.ts';
-import { type Rules, rules } from './rules.ts';
+import type { Rules } from './rules.ts';
 import { checkProperty } from '../../tools/test-support/check-property.ts';
 
 const at = fc.nat(4);
@@ -58,7 +59,7 @@ const actions = fc.array(action, { maxLength: 200, size: 'max' });
  */
 function safe(changed: Partial<Rules>): fc.Property<[RunOptions, Action[]]> {
   return fc.property(options, actions, (drawn, script) => {
-    const run = runActions(script, { ...drawn, rules: { ...rules, ...changed } });
+    const run = runActions(script, { ...drawn, rules: { ...paperRules, ...changed } });
     if (run.violation === undefined) return;
     throw new Error(`${run.violation.message}\n${run.transcript()}`);
   });
@@ -136,7 +137,7 @@ const wrongRules: [wrong: string, change: Partial<Rules>, broken: RegExp][] = [
     'heartbeats pass without a check of consistency (§5.3)',
     {
       passesConsistencyCheck: (state, args) =>
-        args.entries.length === 0 || rules.passesConsistencyCheck(state, args),
+        args.entries.length === 0 || paperRules.passesConsistencyCheck(state, args),
     },
     /Leader Completeness|State Machine Safety/,
   ],
@@ -183,7 +184,9 @@ test('a counterexample is printed as a short, runnable transcript', async () => 
   const [violation, ...transcript] = (errorInstance as Error).message.split('\n');
   expect(transcript.filter((line) => line.startsWith('> ')).length).toBeLessThan(10);
   expect(transcript.at(-2)).toBe(`  VIOLATES ${violation}`);
-  expect(runTranscript(transcript.join('\n'), { ...rules, ...change })).toBe(transcript.join('\n'));
+  expect(runTranscript(transcript.join('\n'), { ...paperRules, ...change })).toBe(
+    transcript.join('\n'),
+  );
 });
 
 test('the generated runs include elections, commits, snapshots and crashes', async () => {

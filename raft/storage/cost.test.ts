@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Env } from '../../sim/index.ts';
 import { Core } from '../core/core.ts';
 import type { Input } from '../core/input.ts';
-import { rules } from '../core/rules.ts';
+import { paperRules } from '../testing/paper-rules.ts';
 import { NOTHING } from '../core/state.ts';
 import { diskPersister } from './disk-persister.ts';
 import { diskStorage } from './disk-storage.ts';
@@ -70,7 +70,7 @@ function costs(
   const disk = new CountingDisk();
   const storage = make(disk);
   storage.recover();
-  const core = new Core(rules, 0, role === 'leader' ? 1 : 3, NOTHING);
+  const core = new Core(paperRules, 0, role === 'leader' ? 1 : 3, NOTHING);
   const take = (input: Input): void => {
     const { persist } = core.step(input);
     if (persist === undefined) return;

@@ -7,8 +7,9 @@ import type {
   RequestVoteArgs,
   Rpcs,
 } from '../core/messages.ts';
-import { rules } from '../core/rules.ts';
+import type { Rules } from '../core/rules.ts';
 import { type Durable, NOTHING } from '../core/state.ts';
+import { paperRules } from './paper-rules.ts';
 import { defaultCommand } from './transcript-lines.ts';
 
 /** Builders for tests of a single core. By default the core is server 0 of three. */
@@ -21,10 +22,12 @@ export function log(...terms: readonly number[]): LogEntry[] {
 export interface Given extends Partial<Durable> {
   readonly me?: number;
   readonly size?: number;
+  /** Default: {@link paperRules}. */
+  readonly rules?: Rules;
 }
 
 /** Builds a follower. Its term defaults to the term of its last entry. */
-export function follower({ me = 0, size = 3, ...durable }: Given = {}): Core {
+export function follower({ me = 0, size = 3, rules = paperRules, ...durable }: Given = {}): Core {
   const currentTerm = durable.entries?.at(-1)?.term ?? durable.snapshotTerm ?? 0;
   return new Core(rules, me, size, { ...NOTHING, currentTerm, ...durable });
 }

@@ -1,7 +1,8 @@
 import type { LogEntry } from '../core/messages.ts';
-import { type Rules, rules as ourRules } from '../core/rules.ts';
+import type { Rules } from '../core/rules.ts';
 import { type Durable, NOTHING } from '../core/state.ts';
 import { Cores, type Message } from './cores.ts';
+import { paperRules } from './paper-rules.ts';
 import { Safety, SafetyViolation } from './safety.ts';
 import { formatEvent, formatState, defaultCommand } from './transcript-lines.ts';
 
@@ -69,7 +70,7 @@ class Session {
   /** True once a safety property was violated. The remaining inputs are then skipped. */
   isOver = false;
 
-  constructor(head: readonly string[], rules: Rules = ourRules) {
+  constructor(head: readonly string[], rules: Rules = paperRules) {
     const { durable, areDisksSlow } = readHead(head);
     this.cores = new Cores({
       size: durable.length,

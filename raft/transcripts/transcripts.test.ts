@@ -1,7 +1,8 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type Rules, rules } from '../core/rules.ts';
+import type { Rules } from '../core/rules.ts';
+import { paperRules } from '../testing/paper-rules.ts';
 import { runTranscript } from '../testing/transcript.ts';
 
 const COMPLETENESS = "a leader's log contains all committed entries (Leader Completeness)";
@@ -54,7 +55,7 @@ const wrong: [name: string, change: Partial<Rules>, violation: string][] = [
 
 describe('with a wrong rule there is a violation in', () => {
   test.each(wrong)('%s', (name, change, violation) => {
-    const lines = runTranscript(read(name), { ...rules, ...change }).split('\n');
+    const lines = runTranscript(read(name), { ...paperRules, ...change }).split('\n');
     expect(lines.at(-2)).toContain(`VIOLATES ${violation}`);
   });
 });
