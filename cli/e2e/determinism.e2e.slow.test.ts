@@ -118,7 +118,7 @@ const LEAKS: readonly (readonly [command: string, source: string, said: string])
   ],
   [
     'run synchronous.scenario.ts --strict',
-    inSetup(`const program = (env) => env.serve({ ping: async () => 'pong' });
+    inSetup(`const program = (env) => env.serve({ ping: () => void Promise.resolve() });
       t.addNode('server', program, { isSynchronous: true });
       t.addNode('client', (env) => void env.call('server', 'ping', {}));`),
     `CRASH leak seed 1 leak digest DIGEST

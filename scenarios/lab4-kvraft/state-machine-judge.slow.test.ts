@@ -8,6 +8,11 @@ import {
   type RsmPorts,
   type SubmitResult,
 } from '../../raft/index.ts';
+import {
+  replicatedKvServer,
+  replicatedServerPorts,
+  type ReplicatedServerPorts,
+} from '../../kvsrv/index.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/pack/registry.ts';
@@ -69,6 +74,20 @@ test.each([
   const scenario = new Registry(packs).scenario('rsm/any-raft');
   const { result } = await runScenario(scenario, 1, { layers: { makeRsm: batchingRsm(lost) } });
   expect(result).toMatchObject(expected);
+});
+
+test.each<[string, Partial<ReplicatedServerPorts>, string]>([
+  [
+    'a state machine',
+    { machine: () => ({ ...replicatedServerPorts.machine(), doOp: () => Date.now() }) },
+    'use env.now() and put the value into the log',
+  ],
+  ['a handler', { submit: () => Date.now() }, 'use env.now() instead'],
+])('the advice on Date.now() in %s suits that place', async (_place, ports, advice) => {
+  const makeReplicatedKvServer = replicatedKvServer({ ...replicatedServerPorts, ...ports });
+  const scenario = new Registry(packs).scenario('kvraft/chaos-3');
+  const { result } = await runScenario(scenario, 1, { layers: { makeReplicatedKvServer } });
+  expect(result.stack).toContain(advice);
 });
 
 test.each([

@@ -17,11 +17,8 @@ async function failureOf(
 
 describe('a node that is declared synchronous', () => {
   const leftovers: Record<string, (env: Env) => void> = {
-    'an async handler': (env) => env.serve({ m: async () => 1 }),
-    'an async timer': (env) => void env.setTimer(1, async () => {}),
     'a promise of its own': (env) =>
       void env.setTimer(1, () => void Promise.resolve().then(() => {})),
-    'a sleep': (env) => void env.sleep(1),
     'a microtask': (env) => void env.setTimer(1, () => queueMicrotask(() => {})),
   };
   const caller: Program = (env) => void env.call('n', 'm', {});
@@ -42,6 +39,26 @@ describe('a node that is declared synchronous', () => {
       expect(await failureOf(true, programs, false)).toBeUndefined();
     },
   );
+
+  const work = async (env: Env): Promise<void> => {
+    await Promise.resolve();
+    env.log('resumed');
+    await env.sleep(1);
+    throw new Error('finished');
+  };
+
+  test.each<[string, Program]>([
+    ['a handler', (env) => env.serve({ m: () => work(env) })],
+    ['a timer', (env) => void env.setTimer(1, () => work(env))],
+    ['a sleep', (env) => void env.sleep(1).then(() => env.spawn('w', () => work(env)))],
+    [
+      'a call',
+      (env) => void env.call('caller', 'm', {}).then(() => env.spawn('w', () => work(env))),
+    ],
+  ])('may await in %s, whose promise the simulator sees', async (_name, n) => {
+    for (const isStrict of [true, false])
+      expect(await failureOf(isStrict, { n, caller }, true)).toBe('finished');
+  });
 
   test('passes if it creates no promises, even if other nodes do', async () => {
     const world = new World(1, { host: nodeHost(), isStrict: true });

@@ -56,8 +56,12 @@ export interface Owner {
   readonly incarnation: number;
   /** Hash of id and incarnation, for the digest. */
   readonly hash: number;
-  /** True if the node's code never queues microtasks, so the step loop can skip draining them. */
-  readonly synchronous: boolean;
+  /**
+   * True if the node's code queues no microtasks, so the step loop can skip draining them. It
+   * becomes false once the node exchanges a promise with the simulator, because a user may have
+   * added `async` code to a lab that is declared synchronous.
+   */
+  synchronous: boolean;
   alive: boolean;
   /**
    * Number of this incarnation's pending events. When it crashes, the kernel adds this number to
