@@ -23,6 +23,18 @@ test('call reaches the servers of labs 4 and 5', async () => {
   expect(states).toMatchObject([{ isLeader: true }, { isLeader: true }]);
 });
 
+test('call reaches the Raft below the servers of labs 4 and 5', async () => {
+  const request = { op: 'get', key: 'k' };
+  const results = [
+    await withCluster('kvraft', {}, async (one) => one.call(await one.leader(), 'start', request)),
+    await withCluster('shardkv', {}, async (one) =>
+      one.call(await one.leader(2), 'start', request),
+    ),
+  ];
+
+  expect(results).toMatchObject([{ isLeader: true }, { isLeader: true }]);
+});
+
 test('call awaits an added method, and rejects a result that JSON would lose', () => {
   const make: MakeKvServer = (env) =>
     Object.assign(makeKvServer(env), { nap: (ms: number) => env.sleep(ms).then(() => ms) });
