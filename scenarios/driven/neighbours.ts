@@ -10,6 +10,7 @@ import type { DrawStream } from '../../framework/definitions/define/scenario.ts'
 import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { targetsOf } from '../../sim/faults/target.ts';
 import { withLostLeaders, type LedCluster } from '../lost-leaders.ts';
+import { DeclaredEffects } from '../lab2-kv/declared-effects.ts';
 import type { Session } from './session.ts';
 
 /** The options of `withCluster` that put other work around the body. */
@@ -134,7 +135,10 @@ export function hasTargets(size: ClusterSize, fault: Parameters<typeof targetsOf
   );
 }
 
-/** Says in one sentence what a run's neighbours have done. Returns undefined if it has none. */
+/**
+ * Says what a run's neighbours have done, and whether the test has changed one of their keys with
+ * an added operation. Returns undefined if the run has no neighbours.
+ */
 export function describeNeighbours({ t, neighbourChanges }: Session): string | undefined {
   const { plan, history } = t;
   if (plan.clients.length === 0) return undefined;
@@ -147,5 +151,10 @@ export function describeNeighbours({ t, neighbourChanges }: Session): string | u
   const changes = neighbourChanges?.count ?? 0;
   if (changes > 0) work.push(`${changes} change${changes === 1 ? '' : 's'} of the configuration`);
   const names = plan.clients.map(({ id }) => id).join(', ');
-  return `Beside the test, the lab's own clients (${names}) made ${work.join(', ') || 'no calls'}.`;
+  const made = `Beside the test, the lab's own clients (${names}) made ${work.join(', ') || 'no calls'}.`;
+  const change = new DeclaredEffects(history.lines).firstChange(
+    (key, client) => key.includes(NEIGHBOUR_PREFIX) && !isNeighbour(client),
+  );
+  if (change === undefined) return made;
+  return `${made} ${change.client}'s ${change.call} changed their key ${JSON.stringify(change.key)}.`;
 }

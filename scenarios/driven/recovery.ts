@@ -1,6 +1,7 @@
 /** Continues a run after the test's body, and checks that the cluster recovers. */
 import { whileProgressing } from '../../framework/definitions/define/progress.ts';
 import type { Deadlines } from './deadlines.ts';
+import { refuseChangedLock } from './locks.ts';
 import { PHASES } from './neighbours.ts';
 import type { Session } from './session.ts';
 
@@ -30,6 +31,7 @@ export async function expectRecovery(
   const limitMs = Math.max(PHASES.convergeMs, (t.params as Deadlines).callTimeoutMs);
   const progress = { lacks: 'the neighbours had not finished' };
   const isDone = await whileProgressing(t, limitMs, recovery.wait(progress));
+  if (!isDone && refuseChangedLock(session)) return;
   t.expectInTime(recovery.check, isDone, () => ({
     kind: progress.lacks,
     message:

@@ -28,6 +28,8 @@ class GroupsFixture {
   readonly said: string[] = [];
   readonly ownership: Ownership;
   readonly acknowledged: Acknowledged;
+  /** Says whether added operations explain a missing version. */
+  isLowered: boolean | undefined = false;
   private readonly machines = new Map<string, StateMachine>();
   private readonly views = new Map<string, GroupView>();
 
@@ -43,7 +45,7 @@ class GroupsFixture {
       world: { events: 0, kernel: { inspect: <T>(work: () => T): T => work() } } as never,
       reveal: (): void => {},
     };
-    this.acknowledged = new Acknowledged(t, 1);
+    this.acknowledged = new Acknowledged(t, 1, () => this.isLowered);
     this.ownership = new Ownership(t, this.acknowledged);
   }
 
@@ -156,12 +158,14 @@ describe('acknowledged puts are never lost', () => {
     ]);
   });
 
-  test('a key may disappear once an added operation has been called', () => {
-    const groups = withAcknowledgedPut();
-    groups.acknowledged.allowDeletions('remove');
+  test.each([
+    [true, 'an added operation has deleted a key or lowered its version'],
+    [undefined, 'the history does not show whether an added operation has deleted a missing key'],
+  ])('a key may disappear if an added operation may explain it: %s', (isLowered, reason) => {
+    const groups = Object.assign(withAcknowledgedPut(), { isLowered });
     groups.applies('g1.s0', 2, shardState('frozen', 2, 0)).ownership.acknowledge('a', 3);
 
-    expect(groups.said).toEqual(['remove is an added operation, and those may delete keys']);
+    expect(groups.said).toEqual([reason]);
   });
 
   test('a view that lacks a put when it is acknowledged turns the checks off', () => {

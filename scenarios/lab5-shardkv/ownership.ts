@@ -101,6 +101,7 @@ export class Ownership {
     if (this.acknowledged.mayDelete) return;
     const shard = this.acknowledged.add(key, version);
     if (this.isBlind || isStored(key, version, this.holders(shard))) return;
+    if (this.acknowledged.excuseLoss(key, version)) return;
     this.turnOff('the view did not show a put that had been acknowledged');
   }
 

@@ -31,6 +31,8 @@ export class Clock {
   private elapsedUs = 0;
   /** True time of the next synchronisation, in µs. */
   private nextSyncUs: number;
+  /** The sum of all jumps, and of the drift up to `elapsedSinceUs`, without their signs. */
+  private strayedUs = 0;
 
   /** @param random source of drift and sync errors, or undefined if the profile has neither */
   constructor(profile: ClockProfile, random: Random | undefined) {
@@ -71,6 +73,17 @@ export class Clock {
     return boundUs - Math.floor(((this.nextSyncUs - trueUs) * driftPpm) / 1_000_000);
   }
 
+  /** Returns how far the clock has jumped and drifted in total, in either direction, in µs. */
+  strayed(trueUs: number): number {
+    const sinceUs = trueUs - this.elapsedSinceUs;
+    return this.strayedUs + Math.abs(this.current.toOwnUs(sinceUs) - sinceUs);
+  }
+
+  /** The error that the profile allows without any fault, in µs. */
+  get boundUs(): number {
+    return this.profile.boundUs;
+  }
+
   rate(): Rate {
     return this.current;
   }
@@ -78,11 +91,13 @@ export class Clock {
   /** Moves the clock forward by `byUs`, or back if `byUs` is negative. */
   set(byUs: number): void {
     this.offsetUs += byUs;
+    this.strayedUs += Math.abs(byUs);
   }
 
   /** Advances the monotonic reading by `byUs`. */
   skip(byUs: number): void {
     this.elapsedUs += byUs;
+    this.strayedUs += byUs;
   }
 
   /**
@@ -90,6 +105,7 @@ export class Clock {
    * ±{@link MAX_DRIFT_PPM}.
    */
   drift(trueUs: number, byPpm: number): void {
+    this.strayedUs = this.strayed(trueUs);
     this.shownUs = this.read(trueUs) - this.offsetUs;
     this.sinceUs = trueUs;
     this.elapsedUs = this.elapsed(trueUs);

@@ -31,6 +31,12 @@ export async function modelNamed(name: string): Promise<AnyModel> {
   return /\.[cm]?[jt]s$/i.test(name) ? await ownModel(name) : builtInModel(name);
 }
 
+/** Returns the name of a file's model, if its run had operations that a user has added to a lab. */
+export function declaredModelOf(text: string): string | undefined {
+  const { model } = headerOf(text);
+  return model === 'declared-kv' || model === 'declared-store' ? model : undefined;
+}
+
 /**
  * Returns the model of the run that recorded a history, or otherwise the format's default model.
  */

@@ -94,15 +94,15 @@ function contradictionLines({
   result,
   minimal,
 }: HistoryOutcome): string[] {
-  if (requested !== 'linearizable' || minimal === undefined) return [];
+  if (requested !== 'linearizable' || result.violation === undefined) return [];
   const placeOf = (index: number): number => lineOf(history[index]!);
-  if (minimal.core.length > MAX_CORE && result.violation !== undefined) {
+  if (minimal === undefined || minimal.core.length > MAX_CORE) {
     const anomaly = { ...result.violation, level: requested, cycle: [] };
     const involved = describeAnomaly(model, history, anomaly, (index) => `line ${placeOf(index)}`);
     return [...paragraph(anomaly.reason), '', ...indented(indented(involved))];
   }
   const core = describeMinimal(model, history, minimal, { placeOf, placeName: 'line' });
-  return [...paragraph(result.violation?.reason), '', ...indented(core.split('\n'))];
+  return [...paragraph(result.violation.reason), '', ...indented(core.split('\n'))];
 }
 
 function anomalyLines({ model, levels, verdict }: HistoryOutcome, anomaly: Anomaly): string[] {

@@ -53,6 +53,8 @@ export interface HistoryRequest extends Pick<TransactionOptions, 'initialValueOf
   /** The consistency level to check (see {@link levelsOf}). Default: the model's strongest. */
   readonly level?: string | undefined;
   readonly algorithm: 'auto' | 'search';
+  /** True if the model is too slow for the search for a minimal violation. Default: false. */
+  readonly isCostly?: boolean | undefined;
   /**
    * Returns the search limits, such as the maximum number of steps. It is called again before each
    * search.
@@ -137,8 +139,8 @@ function outcomeOf(request: HistoryRequest): HistoryOutcome {
   const { result, levels } = needsClients ? withoutClientOrder(checked, requested) : checked;
   const decided: CheckVerdict = levels?.verdicts[requested] ?? result.verdict;
   const { violation } = result;
-  const minimal =
-    violation && !isTransactional(model) ? minimise(model, history, violation) : undefined;
+  const isMinimised = !isTransactional(model) && request.isCostly !== true;
+  const minimal = violation && isMinimised ? minimise(model, history, violation) : undefined;
   const { partitions } = whole ?? result;
   const explained = minimal === undefined ? result : withPossibleCause(request, result, minimal);
   // The keys that `history` omits have results, all of which were checked.
