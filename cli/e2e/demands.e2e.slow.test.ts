@@ -76,7 +76,7 @@ const alsoDelaying = (type: string): Program =>
   edited(['faults: [', `$&{ kind: 'delay', types: ['${type}'], extraMs: [1, 1], atMs: 0 }, `]);
 const searchWithout = (...edits: Edit[]): Program =>
   edited(
-    [/world: .*/, 'autoFaults: { crash: false, pause: false },'],
+    [OWN_FAULTS, 'autoFaults: { crash: false, pause: false },'],
     NO_MODEL,
     NO_RECORD,
     ...edits,

@@ -1,5 +1,5 @@
 /** Runs one small program through each command, library call and page that can pass it. */
-import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Plan } from '../../framework/definitions/define/plan.ts';
 import type { Rule } from '../../framework/definitions/define/rules.ts';
@@ -80,6 +80,10 @@ import { raftInvariant } from 'faultlab/raft';`;
 
 const registry = new Registry(packs);
 
+function allowWords({ allow = [] }: Program): string[] {
+  return allow.map((rule) => `--allow ${rule}`);
+}
+
 /** The files of a program, in a folder of their own. */
 class Project {
   readonly folder: string;
@@ -116,7 +120,7 @@ class Project {
       code.invariants && '--invariants invariants.js',
       faults && `--faults ${this.write('faults.json', faults)}`,
       ...Object.entries(params ?? {}).map(([name, value]) => `--set ${name}=${value}`),
-      ...(allow ?? []).map((rule) => `--allow ${rule}`),
+      ...allowWords(program),
       flags,
     ]
       .filter(Boolean)
@@ -130,13 +134,17 @@ class Project {
 
   /** Returns the arguments of `run`. Only a plan can have overrides. */
   single(): string {
-    return this.program.overrides ? this.write('plan.json', this.plan(1)) : this.words;
+    if (this.program.overrides === undefined) return this.words;
+    return [this.write('plan.json', this.plan(1)), ...allowWords(this.program)].join(' ');
   }
 
   /** Runs the program, and returns the folder in which that run is saved. */
   async savedRun(): Promise<string> {
     await this.command(`run ${this.single()}`);
-    return `.faultlab/${this.scenario.name}/${this.program.overrides ? 'plan' : 1}`;
+    const [runs, name] = [`.faultlab/${this.scenario.name}`, this.program.overrides ? 'plan' : '1'];
+    // The folder of an experiment has a hash after its seed.
+    const found = readdirSync(join(this.folder, runs)).find((one) => one.split('@')[0] === name);
+    return `${runs}/${found}`;
   }
 
   /** Sweeps the program, and returns the file of that sweep. */
