@@ -4,13 +4,19 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { RULES } from '../../framework/definitions/define/rules.ts';
 import { ruleOf, type Topic } from '../../framework/definitions/judge/demands.ts';
 import { SearchBudget } from '../../tools/testing/node-search-budget.ts';
 import { registerModel } from '../../porcupine-ts/index.ts';
 import { faultlabMatchers, testProperty } from '../../tools/testing/index.ts';
-import { withCluster, type ClusterOptions, type KvService } from '../../tools/testing/labs.ts';
+import {
+  clustersFor,
+  withCluster,
+  type ClusterOptions,
+  type KvService,
+} from '../../tools/testing/labs.ts';
 import { operationInvariant, sometimes } from '../../framework/authoring/core.ts';
 import { raftInvariant } from '../../raft/index.ts';
 import {
@@ -573,6 +579,19 @@ test('withCluster and toBeLinearizable take allow', async () => {
 
   expect(await inTest(inCluster({ crash: 'server@50s', allow: ['idle-fault'] }))).toBe(PASS);
   expect(await inTest(empty)).toBe(PASS);
+});
+
+test('options that are pasted from clustersFor pass, although some faults are idle', async () => {
+  const drawn = await fc.sample(clustersFor('kv'), { seed: 5, numRuns: 12 });
+  const outcomes = async (change: ClusterOptions): Promise<string[]> => {
+    const all = [];
+    for (const one of drawn)
+      all.push(await inTest(inCluster({ ...structuredClone(one), ...change })));
+    return all;
+  };
+
+  expect(new Set(await outcomes({}))).toEqual(new Set([PASS]));
+  expect((await outcomes({ allow: [] })).join()).toContain('[idle-fault]');
 });
 
 test('a body of withCluster need not make any operation', async () => {

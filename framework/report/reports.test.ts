@@ -82,7 +82,9 @@ describe('GitHub', () => {
     expect(lines[0]).toMatch(
       /^::error title=a\/b seed <i>7%3A failed check.*%250A"::<\/pre>.*%0A::error::no%0A1 of 2/,
     );
-    expect(lines[1]).toContain('::warning title=a/b is vacuous::"p<" happened in no run');
+    expect(lines[1]).toContain(
+      '::warning title=a/b is vacuous::[unreached] "p<" happened in no run',
+    );
   });
 
   test('nondeterminism is reported as an error', () => {

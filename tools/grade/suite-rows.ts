@@ -39,10 +39,12 @@ export interface SuiteRow extends SuiteFigures {
   readonly failure?: RunFailure | undefined;
   /** The result with Faultlab's stricter checks enabled. Set only if that run fails. */
   readonly stricter?: Omit<SuiteRow, 'stricter'> | undefined;
-  /** Warnings, such as too little activity or a failure that did not reproduce. */
+  /** Warnings, such as the reason for `vacuous` or a failure that did not reproduce. */
   readonly remarks: readonly string[];
   /** The checks that no passing run has made, each with its reason. */
   readonly unchecked?: readonly string[] | undefined;
+  /** The rules of `vacuous` that the scenario turns off. */
+  readonly allowed?: SweepSummary['allowed'];
   /** The assumptions of the protocol that a run has broken. */
   readonly brokenAssumptions?: readonly string[] | undefined;
   readonly digest: string;
@@ -101,6 +103,7 @@ export function suiteRow(
     course,
     failure: failed && failureOf(failed),
     remarks: warningsFor(summary),
+    ...(summary.allowed !== undefined && { allowed: summary.allowed }),
     ...(summary.unchecked !== undefined && { unchecked: summary.unchecked }),
     ...(broken.size > 0 && { brokenAssumptions: [...broken] }),
     digest,

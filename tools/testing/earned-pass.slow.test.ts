@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
+import { isSameFailure } from '../../framework/definitions/judge/failure-key.ts';
 import { writeSources } from '../../framework/nodejs/testing/run-sources.ts';
 import { familyOf } from './failure-family.ts';
 import { loadScenario, overSeeds, plans, runScenario, testProperty } from './index.ts';
@@ -39,20 +40,37 @@ test('a scenario may check with node:assert, whose failure keeps its message', a
 test.each([
   ['run', 'violation'],
   ['client', 'violation'],
+  ['state invariant', 'violation'],
   ['server', 'crash'],
 ])('a failed assertion in a %s is a %s', async (place, verdict) => {
   const check = (here: string): void => assert.notEqual(here, place);
   const scenario = defineScenario({
     name: 'asserting',
     description: 'asserts everywhere',
+    invariants: [{ name: 'asserts', check: () => void check('state invariant') }],
     setup(t) {
-      t.addNode('s', (env) => env.serve({ ask: () => check('server') }));
+      t.addNode('s', (env) =>
+        env.serve({ ask: () => (env.show({ asked: true }), check('server')) }),
+      );
       t.addClient('c', (env) => env.call('s', 'ask', null).then(() => check('client')));
     },
     run: (t) => t.clientsDone().then(() => check('run')),
   });
 
   expect((await runScenario(scenario, 1)).result.verdict).toBe(verdict);
+});
+
+test('failed assertions at different places are different failures', async () => {
+  const failure = (check: (reply: unknown) => void): ReturnType<typeof runScenario> =>
+    runScenario(
+      asking(() => 0, check),
+      1,
+    );
+  const one = await failure((reply) => assert.equal(reply, 1, 'the first'));
+  const other = await failure((reply) => assert.equal(reply, 1, 'the second'));
+
+  expect(isSameFailure(one.result, other.result)).toBe(false);
+  expect(one.thrown).toMatchObject({ actual: 0, expected: 1 });
 });
 
 test('a test may collect values in a sweep, and make its assertion afterwards', async () => {

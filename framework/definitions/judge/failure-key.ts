@@ -30,6 +30,14 @@ export function identityOfFinding(
   };
 }
 
+/** The check that fails if an assertion of a library fails in a scenario's `run` or in a client. */
+export const ASSERTIONS_HOLD = 'every assertion holds';
+
+/** Returns true for a failure that is a thrown error. All failed assertions share one check. */
+function isThrown({ verdict, check }: FailureIdentity): boolean {
+  return verdict === 'crash' || check === ASSERTIONS_HOLD;
+}
+
 /** Matches a list of values that {@link withoutValues} has masked. Shrinking may shorten it. */
 const MASKED = /[^\p{L}\d]*[#…][^\p{L}\d]*/gu;
 
@@ -39,7 +47,7 @@ const MASKED = /[^\p{L}\d]*[#…][^\p{L}\d]*/gu;
  */
 export function failureKey(failure: FailureIdentity): string {
   const { verdict, check, failureKind = '', signature } = failure;
-  if (verdict !== 'crash')
+  if (!isThrown(failure))
     return JSON.stringify([verdict, check, failureKind.replaceAll(MASKED, '#')]);
   // A loop is interrupted at an arbitrary line, and a thrown string has no place at all.
   const frames = check === 'hang' ? [] : stackFrames(failure.stack ?? '');
@@ -53,7 +61,7 @@ export function failureKey(failure: FailureIdentity): string {
  */
 export function isSameFailure(one: FailureIdentity, other: FailureIdentity): boolean {
   if (failureKey(one) !== failureKey(other)) return false;
-  if (one.verdict !== 'crash' || one.signature === other.signature) return true;
+  if (!isThrown(one) || one.signature === other.signature) return true;
   return placesOf(one).join() === placesOf(other).join();
 }
 

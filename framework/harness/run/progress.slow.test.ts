@@ -189,8 +189,9 @@ test('eventually ends at a deadline that has a rounding error', async () => {
 });
 
 test.for([
-  ['auto-1', 900, 'pass'],
-  ['auto-1', 1100, 'violation'],
+  // A client that backs off may pause for twice as long as the search's outage has lasted.
+  ['auto-1', 10_900, 'pass'],
+  ['auto-1', 11_100, 'violation'],
   ['own', 900, 'violation'],
 ] as const)(
   'after the outage %s, work of %i ms within a limit of 1,000 is a %s',

@@ -274,7 +274,8 @@ describe('minimum medians', () => {
   test('make a sweep vacuous in which too little happened', () => {
     const summary = summarise('s', runs(20, 9), [], false, { operations: 10 });
     expect(summary.tooLow).toEqual([
-      'in 20 of 20 runs, "operations" stayed below 10; make the runs do more, or lower atLeast',
+      '[unreached] in 20 of 20 runs, "operations" stayed below 10; make the runs do more, or ' +
+        "lower atLeast. If this is intended, set allow: ['unreached'], or pass --allow unreached",
     ]);
     expect(summary).toMatchObject({ verdict: 'vacuous', exitCode: 2 });
   });

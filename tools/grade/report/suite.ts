@@ -9,7 +9,13 @@ import {
   type SuiteSummary,
   type SuiteTotal,
 } from '../suite-rows.ts';
-import { inItsColour, seconds, spelled, wrap } from '../../../framework/report/text/run.ts';
+import {
+  inItsColour,
+  passNotes,
+  seconds,
+  spelled,
+  wrap,
+} from '../../../framework/report/text/run.ts';
 import { assumptionTexts } from '../../../framework/report/text/survival.ts';
 
 /** The measurements in a row: the simulation's, and the course's if it publishes any. */
@@ -117,7 +123,8 @@ export class SuiteTable {
 
   /** Names what any of the tests has left out, and the assumptions that the settings break. */
   private gapLines(): string[] {
-    const texts = this.rows.flatMap(({ brokenAssumptions, unchecked = [] }) => [
+    const texts = this.rows.flatMap(({ scenario, allowed, brokenAssumptions, unchecked = [] }) => [
+      ...passNotes({ allowed }).map((note) => `${scenario}: ${note}`),
       ...assumptionTexts({ brokenAssumptions }),
       ...unchecked.map((check) => `not checked: ${check}`),
     ]);

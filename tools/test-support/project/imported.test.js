@@ -8,7 +8,7 @@ test('each order is charged once', async () => {
   expect(await testProperty(scenario, { runs: 30, seed: 1 })).toMatchObject({ runs: 30 });
 });
 
-test('an import of node:assert counts as a check', async () => {
+test('a scenario may check with an import of node:assert', async () => {
   const scenarios = [audit, await loadScenario('audit.scenario.js')];
   for (const one of scenarios) expect((await runScenario(one, 1)).result.unmet).toBeUndefined();
 });
