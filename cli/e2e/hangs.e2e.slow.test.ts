@@ -109,7 +109,8 @@ test('the report folds a queue of tasks, and lists tasks that await each other',
   const text = out.replaceAll('queue.scenario.ts', '').replaceAll(/\s+/g, ' ');
 
   expect(text).toContain(
-    's0 (500 tasks): request :16 > job :6 (up to 500 calls) > turn :3 (up to 500 calls) > :13 waits for',
+    's0 (500 tasks): request :16 > job :6 (up to 500 calls) > ' +
+      'turn :3 (up to 500 calls) > :13 waits for',
   );
   expect(text).toContain(`waits for ${'Promise.race of '.repeat(3)}a promise since`);
   expect(text).toContain('s0: :18 > job :6 > turn :3 waits');

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { EXAMPLES, run, start } from '../testing/built-command.ts';
 
@@ -65,17 +66,18 @@ test('a slow run prints its progress', async () => {
 });
 
 test('a slow experiment says since when its clients have been stuck', async () => {
-  const env = { FAULTLAB_SLOW_MS: '1000' };
+  const env = { FAULTLAB_SLOW_MS: '300' };
   const { child, done } = start('run kvraft --time 1h --crash all@2s..50m', { cwd, env });
-  try {
-    const [line] = await Promise.race([once(child.stderr!, 'data'), done.then(({ out }) => [out])]);
-    expect(line).toMatch(
-      /of --time, c\d has waited since [12]\.\d s, the longest of \d clients; limit \S+ s \(--timeout /,
-    );
-  } finally {
-    child.kill();
-    await done;
-  }
+  // The first lines may come before the crash.
+  child.stderr!.on('data', (text: string) => {
+    if (text.includes('has waited')) child.kill();
+  });
+  const lines = await Array.fromAsync(createInterface(child.stderr!));
+  await done;
+  const line = lines.find((one) => one.includes('has waited'));
+
+  expect(line).toMatch(/of --time, c\d has waited since [12]\.\d s, the longest of \d clients;/);
+  expect(line).toMatch(/; limit \S+ s \(--timeout /);
 });
 
 test('a long run prints its share of --time, and Ctrl-C prints how to repeat it', async () => {

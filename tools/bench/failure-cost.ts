@@ -1,4 +1,4 @@
-/** Measures one bug in a new process of any built copy of Faultlab, including an earlier release. */
+/** Measures one bug in a new process of any build of Faultlab, such as an earlier release. */
 import { spawnSync } from 'node:child_process';
 import { writeSync } from 'node:fs';
 import { createRequire } from 'node:module';

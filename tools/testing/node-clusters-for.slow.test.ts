@@ -67,7 +67,7 @@ describe('clustersFor', () => {
     expect(counterexample![0].neighbours).toBeGreaterThan(3);
   });
 
-  test('removes faults and options before it changes a time, and then takes few steps', async () => {
+  test('removes faults and options first, and then changes times in few steps', async () => {
     type Options = Omit<ClusterOptions, 'faults'> & { readonly faults: readonly PacedFault[] };
     const isNeeded = ({ afterCalls, atMs, untilMs }: PacedFault): boolean =>
       afterCalls > 0 && untilMs - atMs > 100;

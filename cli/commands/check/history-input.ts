@@ -31,7 +31,7 @@ export async function openHistory(file: string): Promise<HistoryInput> {
   const [start = ''] = head;
   try {
     // Counting lines is much faster than parsing them. Only a regular file has several chunks, so
-    // no pipe is read twice. The encoding is left to the parser, which knows the lines that it uses.
+    // no pipe is read twice. The parser checks the encoding of the lines that it uses.
     assertWithinLimits(head.length > 1 ? textPieces(file) : start, () => true);
   } catch (error) {
     throw error instanceof HistoryError ? new FileError(nameOfInput(file), error.message) : error;

@@ -68,8 +68,8 @@ export function instrument(file: string, source: string, mutants: Mutant[]): str
 
     // Do not mutate arithmetic in template strings, because it only affects messages.
     const two = parent?.type === 'TemplateLiteral' ? undefined : ofTwoValues(node);
-    const withOperands = (is: string): string =>
-      `(${is.replaceAll(/\b[ab]\b/g, (name) => `(${sourceText(two!.values[name === 'a' ? 0 : 1]!)})`)})`;
+    const operand = (name: string): string => `(${sourceText(two!.values[name === 'a' ? 0 : 1]!)})`;
+    const withOperands = (is: string): string => `(${is.replaceAll(/\b[ab]\b/g, operand)})`;
     let text =
       two === undefined
         ? spliced(source, node, inner)
@@ -78,7 +78,8 @@ export function instrument(file: string, source: string, mutants: Mutant[]): str
     if (fixed.length > 0)
       text = choice(text, Object.fromEntries(fixed.map((is) => [is, is])), String);
     if (node.type === 'ExpressionStatement' && !text.startsWith('super(')) {
-      text = `{ if (${choice('true', { 'left out': 'false' }, () => '{}')}) ${text} }`;
+      const isKept = choice('true', { 'left out': 'false' }, () => '{}');
+      text = `{ if (${isKept}) ${text} }`;
     }
     const isTurn = parent !== undefined && LOOPS.has(parent.type) && part(parent, 'body') === node;
     return isTurn ? `{ $turn(); ${text} }` : text;
