@@ -253,10 +253,7 @@ function buildScenario(
     autoFaults: false,
     hasCourseDefaults: true,
     ...(fields as object),
-    // The workload records its operations even if only the system's invariants check a run.
-    ...(checks.length === 0 && {
-      allow: [...new Set([...(spec.allow ?? []), 'unchecked-history'] as const)],
-    }),
+    allow: allowedRules(spec, checks.length > 0),
     checks: checks.map(unlessEventsAreOff),
     name: spec.name,
     description: spec.description!,
@@ -290,6 +287,11 @@ function buildScenario(
         ...checks.flatMap((check) => check.unchecked?.(cluster) ?? []),
       ].filter((text) => !isAdvice(text)),
   });
+}
+
+/** The workload records its operations even if only the system's invariants check a run. */
+function allowedRules({ allow }: ScenarioSpec, hasChecks: boolean): ScenarioSpec['allow'] {
+  return hasChecks ? allow : [...new Set([...(allow ?? []), 'unchecked-history'] as const)];
 }
 
 function drawPlan(
