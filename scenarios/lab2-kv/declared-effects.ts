@@ -39,7 +39,7 @@ export class DeclaredEffects {
   /** @param history the lines of a run, which may still be growing */
   constructor(history: readonly HistoryLine[], operations: Operations = OPERATIONS) {
     this.history = history;
-    this.operations = { ...operations, [BELOW]: isBelow as StoreOperation };
+    this.operations = { ...operations, [BELOW]: isBelow };
   }
 
   /**

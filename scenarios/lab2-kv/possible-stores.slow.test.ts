@@ -11,8 +11,12 @@ import { clockTags } from './timed-input.ts';
 
 type Apply = (store: Store, ...args: never[]) => unknown;
 
-const declare = (apply: Apply, rest: Partial<StoreOperation> = {}): StoreOperation =>
-  ({ labs: [], draw: () => [], apply, ...rest }) as StoreOperation;
+const declare = (apply: Apply, rest: Partial<StoreOperation> = {}): StoreOperation => ({
+  labs: [],
+  draw: () => [],
+  apply,
+  ...rest,
+});
 
 /** Creates a key with a timer. A latest time of null stands for Infinity, which JSON lacks. */
 function open(store: Store, key: string, earliestMs: number, latestMs: number | null): void {
