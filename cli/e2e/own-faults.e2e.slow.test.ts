@@ -169,7 +169,8 @@ describe('a seed names one run', () => {
   test.each([1, 2])('in a property with %i threads', async (jobs) => {
     const late = scenario(
       'autoFaults: { all: false, loss: true },',
-      "const replies = [await add(), await add(), await add()]; t.expect('one', replies.some(Boolean));",
+      "const replies = [await add(), await add(), await add()];" +
+        "t.expect('one', replies.some(Boolean));",
     );
     const options = { seed: 7, runs: 500, jobs, regressions: false, quiet: true } as const;
     const message = await testProperty(await loadScenario(join(cwd, late)), options).catch(String);

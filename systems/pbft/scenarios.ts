@@ -158,8 +158,8 @@ const crashPoints = pbft(
           return { id: `${node} ${point}`, kind: 'crash-point', node, point, nth, atMs: 0, downMs };
         }),
       );
-      // A replica that loses its disk counts as faulty. To stay within f faults, wipe only the disks
-      // of replicas that are already Byzantine.
+      // A replica that loses its disk counts as faulty. To stay within f faults, wipe only the
+      // disks of replicas that are already Byzantine.
       const node = liars.map(({ id }) => id);
       const wipe = {
         id: 'wiped',
