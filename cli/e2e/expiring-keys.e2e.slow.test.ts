@@ -98,7 +98,8 @@ test("an operation that changes a neighbour's key is reported instead of the lab
     const options = { seed: 1, neighbours: 6, startAtMs: 800, recoverAtMs: 3000 };
     const overwriting = (prefix, value) => async (cluster) => {
       const client = cluster.client();
-      for (let i = 0; i < 200; i++, await cluster.sleep(5)) await client.overwriteAny(prefix, value);
+      for (let i = 0; i < 200; i++, await cluster.sleep(5))
+        await client.overwriteAny(prefix, value);
     };
     test.each(['', 'stuck'])('lock %s', { timeout: 60_000 }, (value) =>
       expect(withCluster('kv', options, overwriting('lock/', value))).rejects.toThrow(

@@ -151,10 +151,12 @@ export function describeNeighbours({ t, neighbourChanges }: Session): string | u
   const changes = neighbourChanges?.count ?? 0;
   if (changes > 0) work.push(`${changes} change${changes === 1 ? '' : 's'} of the configuration`);
   const names = plan.clients.map(({ id }) => id).join(', ');
-  const made = `Beside the test, the lab's own clients (${names}) made ${work.join(', ') || 'no calls'}.`;
+  const calls = work.join(', ') || 'no calls';
+  const made = `Beside the test, the lab's own clients (${names}) made ${calls}.`;
   const change = new DeclaredEffects(history.lines).firstChange(
     (key, client) => key.includes(NEIGHBOUR_PREFIX) && !isNeighbour(client),
   );
   if (change === undefined) return made;
-  return `${made} ${change.client}'s ${change.call} changed their key ${JSON.stringify(change.key)}.`;
+  const { client, call, key } = change;
+  return `${made} ${client}'s ${call} changed their key ${JSON.stringify(key)}.`;
 }

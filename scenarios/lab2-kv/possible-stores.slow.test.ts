@@ -106,9 +106,9 @@ describe('a key that expires between 50 and 80 ms', () => {
   test('may be gone once the earliest time after the call has passed, but for 1 ms', () => {
     expect(verdictOf(opened, get(47, 'k', false))).toBe('pass');
     expect(verdictOf(opened, get(46, 'k', false))).toBe(
-      'violation: c1 saw that get {key:k} returns {value:"" version:0 err:ErrNoKey}, but no order ' +
-        'of the operations allows that result. After the longest valid order, "k" had expired ' +
-        'within 48 ms of open("k", 50, 80), but must last 50 ms',
+      'violation: c1 saw that get {key:k} returns {value:"" version:0 err:ErrNoKey}, but no ' +
+        'order of the operations allows that result. After the longest valid order, "k" had ' +
+        'expired within 48 ms of open("k", 50, 80), but must last 50 ms',
     );
   });
 

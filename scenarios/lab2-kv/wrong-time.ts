@@ -38,13 +38,17 @@ export function describeWrongTime(
 function early(timer: Timer, times: Times): string {
   const ms = Math.ceil(times.returnMs! - timer.by.times.callMs);
   const rule = `must last ${timer.earliestMs} ms${clockText(times)}`;
-  return `${JSON.stringify(timer.key)} had expired within ${ms} ms of ${callOf(timer)}, but ${rule}`;
+  return `${keyOf(timer)} had expired within ${ms} ms of ${callOf(timer)}, but ${rule}`;
 }
 
 function late(timer: Timer, times: Times): string {
   const ms = Math.floor(times.callMs - timer.by.times.returnMs!);
   const rule = `may last only ${timer.latestMs} ms${clockText(times)}`;
-  return `${JSON.stringify(timer.key)} had not expired ${ms} ms after ${callOf(timer)}, but ${rule}`;
+  return `${keyOf(timer)} had not expired ${ms} ms after ${callOf(timer)}, but ${rule}`;
+}
+
+function keyOf({ key }: Timer): string {
+  return JSON.stringify(key);
 }
 
 function callOf({ by }: Timer): string {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World } from '../world.ts';
 
-test('the error of the clocks sums up their jumps and drift, also after those have ended', async () => {
+test('the error of the clocks sums up all past jumps and drift', async () => {
   const world = new World(1, { host: nodeHost() });
   const errorsUs: number[] = [];
   const other = world.addNode('other', () => {});

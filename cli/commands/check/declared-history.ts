@@ -23,7 +23,7 @@ type History = readonly Operation<unknown, unknown>[];
 export interface DeclaredHistory {
   readonly model: AnyModel;
   readonly history: History;
-  /** Explains a violation, or withdraws one that is unproven. `advice` says what to make smaller. */
+  /** Explains a violation, or withdraws an unproven one. `advice` says what to make smaller. */
   confirm(outcome: HistoryOutcome): { outcome: HistoryOutcome; advice?: string };
 }
 
