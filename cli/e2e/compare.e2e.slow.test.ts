@@ -74,14 +74,14 @@ test.for(['loss=0,200%', 'keys=1,0', 'colour=red', 'bug=none,XX9', 'impl=referen
   },
 );
 
-test('each experiment keeps its folder, and latest is the newest', async () => {
+test('each experiment keeps its folder, and the folder of the seed has the newest', async () => {
   const first = JSON.parse((await faultlab('run kv --time 1s --loss 5% --json')).out) as {
     folder: string;
   };
   await faultlab('run kv --time 1s --loss 0.3');
 
   expect(read(`${first.folder}/result.json`)).toContain('"kv --time 1s --loss 5%"');
-  expect(read('.faultlab/latest/result.json')).toContain('"kv --time 1s --loss 30%"');
+  expect(read('.faultlab/kv/chaos/1/result.json')).toContain('"kv --time 1s --loss 30%"');
 });
 
 test('view draws a window, unless the run ends before it', async () => {

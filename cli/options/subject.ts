@@ -8,7 +8,12 @@ import {
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { worldChoices } from '../../framework/definitions/define/world-choices.ts';
 import { kindOf, parseJson } from '../../framework/definitions/files/json-file.ts';
-import { OUTPUT, planHash, SHRUNK } from '../../framework/report/store/node-output-folder.ts';
+import {
+  isShrunkPlan,
+  OUTPUT,
+  planHash,
+  SHRUNK,
+} from '../../framework/report/store/node-output-folder.ts';
 import type { RunOrigin } from '../../framework/report/store/node-run-origin.ts';
 import type { FailureIdentity } from '../../framework/definitions/judge/failure-key.ts';
 import type { Job } from '../../framework/harness/job/job.ts';
@@ -122,9 +127,9 @@ export function subject(what: string, options: SubjectOptions): Subject {
   const recorded = hasResult
     ? recordingOf(resultFile, plan, planHash(parseJson(text, file)), basename(file) === SHRUNK)
     : undefined;
-  // The seed no longer gives a plan that the user has edited.
-  const labelled: Plan =
-    hasResult && recorded === undefined ? { ...plan, derivation: 'varied' } : plan;
+  // The seed does not give a plan that was shrunk, or that the user has edited.
+  const derivation = isShrunkPlan(file) ? 'shrunk' : hasResult && !recorded ? 'varied' : undefined;
+  const labelled: Plan = derivation === undefined ? plan : { ...plan, derivation };
   const code = codeOfPlan(plan, file, isOtherCode, warn);
   const { scenarioFile, packs, invariants, impl, specimen: bug, isStrict } = code;
   return {

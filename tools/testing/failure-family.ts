@@ -36,6 +36,11 @@ export function recordOutcome(
   return first.failures.has(number) ? undefined : skips.get(plan);
 }
 
+/** Returns true if fast-check has called the code that created this error. */
+export function isInFastCheck(site: Error): boolean {
+  return /node_modules[\\/]fast-check[\\/]/.test(site.stack ?? '');
+}
+
 /** Returns the family of a failing run, if its plan came from `keepingFailure`. */
 export function familyOf(run: { readonly result: RunResult }): Family | undefined {
   return families.get(run.result);

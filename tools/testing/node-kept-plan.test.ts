@@ -13,7 +13,9 @@ function shrinkThrough(...digests: string[]): string {
   const kept = new KeptPlans(root);
   const plan = { scenario: 'x', seed: '1', faults: [], clients: [] } as unknown as Plan;
   const failure = { verdict: 'violation', expected: 'pass', check: 'c', signature: 's' };
-  const files = digests.map((digest) => kept.keep(plan, { ...failure, digest } as RunResult, 'a'));
+  const files = digests.map((digest) =>
+    kept.keep(plan, { ...failure, digest } as RunResult, 'a', true),
+  );
   return basename(dirname(files.at(-1)!));
 }
 
@@ -25,4 +27,13 @@ test('a test keeps the failures of its earlier runs, but no candidate of shrinki
   expect(shrinkThrough('large', 'smaller')).toBe(other);
   expect(readdirSync(join(root, 'x')).toSorted()).toEqual(['test-a', other]);
   expect(readFileSync(join(root, 'x/test-a/result.json'), 'utf8')).toContain('"small"');
+});
+
+test('two failures of one test both stay outside a property', () => {
+  const kept = new KeptPlans(root);
+  const plan = { scenario: 'y', seed: '1', faults: [], clients: [] } as unknown as Plan;
+  for (const digest of ['first', 'second'])
+    kept.keep(plan, { verdict: 'violation', expected: 'pass', digest } as RunResult, 'a', false);
+
+  expect(readdirSync(join(root, 'y'))).toHaveLength(2);
 });

@@ -15,7 +15,7 @@ import {
 import { orFileError } from '../../framework/report/store/node-file-errors.ts';
 import { failureIn, freeFolder } from '../../framework/report/store/node-saved-failures.ts';
 import { runOrigin } from '../../framework/report/store/node-run-origin.ts';
-import { familyOf } from './failure-family.ts';
+import { familyOf, isInFastCheck } from './failure-family.ts';
 import type { VitestTask } from './node-vitest.ts';
 import { planText } from '../../framework/definitions/define/stored-values.ts';
 import { writeFile } from '../../framework/common/node-write-file.ts';
@@ -34,7 +34,7 @@ export class KeptPlans {
   private readonly root: string;
   /** The distinct failures under each name. */
   private readonly saved = new Map<string, FailureNumbers>();
-  /** For each of those failures, the folder that this process has last filled with a new run. */
+  /** For each of those failures, the folder of fast-check's latest candidate, if that is new. */
   private readonly drafts = new Map<string, string>();
 
   constructor(root: string = OUTPUT) {
@@ -42,7 +42,7 @@ export class KeptPlans {
   }
 
   /** See {@link keepPlan}. */
-  keep(plan: Plan, result: RunResult, name: string): string {
+  keep(plan: Plan, result: RunResult, name: string, isCandidate: boolean): string {
     const { root, saved, drafts } = this;
     const first = resolve(runFolder(plan.scenario, `test-${name}`, root));
     const index = saved.getOrInsertComputed(first, () => new FailureNumbers()).of(result);
@@ -51,7 +51,7 @@ export class KeptPlans {
     if (draft !== undefined)
       orFileError(draft, () => rmSync(draft, { recursive: true, force: true }));
     const folder = relative('.', freeFolder(usual, result));
-    if (failureIn(folder) === undefined) drafts.set(usual, resolve(folder));
+    if (isCandidate && failureIn(folder) === undefined) drafts.set(usual, resolve(folder));
     else drafts.delete(usual);
     const file = join(folder, 'plan.json');
     const stored = { ...result, ...runOrigin(plan) };
@@ -67,13 +67,14 @@ const kept = new KeptPlans();
 /**
  * Saves the plan and result of a failed test run, so that it can be replayed. While a property
  * shrinks, each smaller plan replaces the previous one with the same failure, which no report has
- * shown. The failures of earlier runs of the test stay.
+ * shown. All other failures stay.
  * @param name distinguishes the run's folder from those of other tests; see {@link testName}
  * @returns the path of the plan file
  * @throws FileError if it cannot be written
  */
 export function keepPlan(plan: Plan, result: RunResult, name: string): string {
-  return kept.keep(plan, result, name);
+  const isCandidate = familyOf({ result }) !== undefined || isInFastCheck(new Error());
+  return kept.keep(plan, result, name, isCandidate);
 }
 
 /**

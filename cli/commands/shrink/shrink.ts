@@ -122,7 +122,7 @@ async function runUntilFailure(
   let report: JobReport | undefined;
   let count = 0;
   for (const seed of seeds) {
-    report = await runs.run({ from: { seed }, isTraced: false });
+    report = await runs.run({ from: { seed, isTyped: true }, isTraced: false });
     if (report === undefined || report.result.signature !== undefined) return report;
     count++;
   }

@@ -23,7 +23,8 @@ export interface ExperimentSupport<P = unknown> {
   readonly startsOnTime?: boolean | undefined;
   /**
    * True if correct code is known to recover on the scenario's own harsh networks with up to three
-   * times its load. An experiment on such a network then does not heal it. Default: false.
+   * times its load. An experiment on such a network then does not heal it. Shrinking also takes
+   * this to mean that the checks rely neither on the load nor on the network. Default: false.
    */
   readonly isBenchmarked?: boolean | undefined;
   /** The parameter for the number of operations per client. Default: `operations`. */

@@ -12,7 +12,7 @@ export interface Premises {
   readonly names: readonly string[];
   /** The premises of the scenario that the plan lacks or skips. */
   readonly missing: readonly string[];
-  /** True if the scenario's checks hold under any load and network, because it has `experiment`. */
+  /** True if the checks hold under any load; see {@link ExperimentSupport.isBenchmarked}. */
   readonly isOpen: boolean;
   /** True if the scenario itself has chosen the plan's network profile. */
   readonly hasOwnProfile: boolean;

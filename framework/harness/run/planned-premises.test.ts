@@ -29,3 +29,12 @@ test('premises follow the seed and the parameters, and derived plans share one d
   ]);
   expect(draws).toBe(3);
 });
+
+test('only a benchmarked scenario is taken to pass with any load', () => {
+  const isOpen = (experiment: object): boolean => {
+    const scenario = defineScenario({ name: 'x', description: 'x', experiment, setup() {} });
+    return plannedPremises(scenario, makePlan(scenario, '1')).isOpen;
+  };
+
+  expect([isOpen({}), isOpen({ isBenchmarked: true })]).toEqual([false, true]);
+});

@@ -3,9 +3,11 @@ import {
   accessSync,
   constants,
   existsSync,
+  linkSync,
   lstatSync,
   renameSync,
   rmSync,
+  statSync,
   symlinkSync,
 } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
@@ -25,7 +27,7 @@ import type { JobReport } from '../../harness/job/job.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
 import { planText, withTags } from '../../definitions/define/stored-values.ts';
 import { withFaultsPath } from '../../loader/load/node-code-paths.ts';
-import { freeFolder } from './node-saved-failures.ts';
+import { failureIn, freeFolder } from './node-saved-failures.ts';
 
 /** The folder for results, relative to the working directory. */
 export const OUTPUT = '.faultlab';
@@ -46,6 +48,9 @@ export function isShrunkPlan(file: string | undefined): boolean {
 
 /** A larger trace is not saved with its run, because a stuck run can produce gigabytes. */
 const MAX_TRACE_MB = 256;
+
+/** A larger file of an experiment is stored once. A smaller one is copied, so it can be edited. */
+const MAX_COPIED_BYTES = 2 ** 18;
 
 /** Returns the folder of one run. The seed is escaped, because it may contain any character. */
 export function runFolder(scenario: string, seed: string, root: string = OUTPUT): string {
@@ -72,7 +77,8 @@ export function prepareFolder(folder: string): void {
 /**
  * Saves a run as `result.json`, `plan.json` and `history.jsonl`, plus `trace.ndjson` and
  * `metrics.json` if they were recorded. Points the `latest` link in the root to the run. An
- * experiment is saved in {@link ownFolder}. A saved failure stays; see {@link freeFolder}.
+ * experiment is saved in {@link ownFolder}, and `target` gets a copy. A saved failure always stays;
+ * see {@link freeFolder}.
  * @param maxTraceMb a larger trace is left out, which is noted on stderr and in `result.json`
  * @returns the folder, or undefined if the run has no plan or could not be saved
  */
@@ -87,6 +93,7 @@ export function writeRun(
   const folder = freeFolder(ownFolder(target, plan), report.result);
   if (!fillRunFolder(folder, () => writeRunFiles(folder, located(plan), report, maxTraceMb), root))
     return undefined;
+  copyToSharedFolder(folder, ['result.json', 'plan.json', 'history.jsonl', TRACE, METRICS, SHRUNK]);
   pointTo(folder, root);
   return folder;
 }
@@ -107,6 +114,34 @@ export function ownFolder(folder: string, plan: Plan | undefined): string {
   if (plan?.experiment === undefined) return folder;
   const { impl, reference, specimen } = plan.code ?? {};
   return `${folder}@${planHash([plan.experiment, impl, reference, specimen]).slice(0, 8)}`;
+}
+
+/**
+ * Puts files of an experiment into the folder without a hash, and removes those that it lacks. Does
+ * nothing if that folder holds another failure.
+ */
+function copyToSharedFolder(folder: string, names: readonly string[]): void {
+  const shared = folder.replace(/@[\da-f]{8}(=\w+)?$/, '');
+  if (shared === folder) return;
+  const saved = failureIn(shared);
+  if (saved !== undefined && saved !== failureIn(folder)) return;
+  trySaving(shared, () => {
+    prepareFolder(shared);
+    for (const name of names) {
+      const [from, to] = [join(folder, name), join(shared, name)];
+      removeStale(to);
+      if (existsSync(from)) orFileError(to, () => linkOrCopy(from, to));
+    }
+  });
+}
+
+function linkOrCopy(from: string, to: string): void {
+  try {
+    if (statSync(from).size > MAX_COPIED_BYTES) return linkSync(from, to);
+  } catch {
+    // The file system has no hard links.
+  }
+  copyPath(from, to);
 }
 
 /**
@@ -188,6 +223,7 @@ export function writeOriginalPlan(folder: string, plan: Plan): void {
 function writeOtherPlan(folder: string, name: string, plan: Plan): string | undefined {
   const file = `${folder}/${name}`;
   const isSaved = trySaving(folder, () => writeFile(file, planText(located(plan))));
+  if (isSaved) copyToSharedFolder(folder, [name]);
   return isSaved ? file : undefined;
 }
 

@@ -9,7 +9,7 @@ import { identityOf, isAsExpected, type RunResult } from '../../definitions/judg
  * another failure. A pass then goes to `1=pass`, and a failure to `1=HASH`.
  */
 export function freeFolder(usual: string, result: RunResult): string {
-  if (!isAsExpected(result)) return failureFolder(usual, identityOf(result), failureIn);
+  if (!isAsExpected(result)) return failureFolder(usual, runIdentity(result), failureIn);
   return failureIn(usual) === undefined ? usual : `${usual}=pass`;
 }
 
@@ -40,14 +40,19 @@ export function findFailure(usual: string, result: RunResult): string | undefine
     .filter((one) => one.replace(/[@=].*/, '') === name)
     .toSorted((a, b) => b.length - a.length)
     .map((one) => join(parent, one))
-    .find((folder) => failureIn(folder) === identityOf(result));
+    .find((folder) => failureIn(folder) === runIdentity(result));
+}
+
+/** A run that has killed its worker has no digest, so its command distinguishes it from others. */
+function runIdentity(result: RunResult): string {
+  return result.digest === '' ? identityOf(result) + result.repro : identityOf(result);
 }
 
 /** Returns the identity of the failure in a folder. A damaged result counts as no failure. */
 export function failureIn(folder: string): string | undefined {
   try {
     const saved = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8')) as RunResult;
-    return isAsExpected(saved) ? undefined : identityOf(saved);
+    return isAsExpected(saved) ? undefined : runIdentity(saved);
   } catch {
     return undefined;
   }

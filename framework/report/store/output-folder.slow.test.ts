@@ -7,6 +7,7 @@ import fs, {
   readFileSync,
   readlinkSync,
   rmSync,
+  statSync,
   symlinkSync,
 } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
@@ -65,6 +66,35 @@ test('a history of several megabytes is written line by line, and nothing is los
   expect(JSON.parse(lines[0]!)).toMatchObject({ kind: 'history', seed: '1' });
   expect(lines.slice(1, -1).map((line) => JSON.parse(line) as HistoryLine)).toEqual(history);
   expect(lines.at(-1)).toBe('');
+});
+
+test('a long experiment is stored once under both names, and a later run leaves it whole', () => {
+  const input = 'x'.repeat(300_000);
+  const history: HistoryLine[] = [
+    { id: 0, client: 'c', input, invoked: 0, invokedUs: 0, status: 'pending' },
+  ];
+  const experiment = { name: 'b', settings: { time: ['120s'] }, params: {}, world: {} };
+  const shared = runFolder('a/b', '1', root);
+  const own = writeRun(shared, { ...report, history, plan: { ...plan, experiment } }, root)!;
+  const isOneFile = (name: string): boolean =>
+    statSync(join(own, name)).ino === statSync(join(shared, name)).ino;
+
+  expect(['history.jsonl', 'plan.json'].map(isOneFile)).toEqual([true, false]);
+  writeRun(shared, report, root);
+  expect(readFileSync(join(own, 'history.jsonl'), 'utf8')).toContain(input);
+  expect(readFileSync(join(shared, 'history.jsonl'), 'utf8')).not.toContain(input);
+});
+
+test('the copy of an experiment replaces no failure, and neither does another hang', () => {
+  const experiment = { name: 'b', settings: { time: ['1s'] }, params: {}, world: {} };
+  const usual = runFolder('a/b', '1', root);
+  const hang = (repro: string): RunResult =>
+    ({ verdict: 'crash', expected: 'pass', digest: '', repro }) as RunResult;
+  writeRun(usual, { ...report, result: hang('first') }, root);
+  writeRun(usual, { ...report, result: hang('second') }, root);
+  writeRun(usual, { ...report, plan: { ...plan, experiment } }, root);
+
+  expect(readFileSync(join(usual, 'result.json'), 'utf8')).toContain('"first"');
 });
 
 test('a saved failure stays, and the same run is saved only once', () => {
