@@ -69,7 +69,9 @@ export class DeclaredEffects {
   }
 
   /** Returns the first change that an added operation has made to one of the watched keys. */
-  firstChange(isWatched: (key: string, client: string) => boolean): KeyChange | undefined {
+  firstChange(
+    isWatched: (key: string, client: string, op: string) => boolean,
+  ): KeyChange | undefined {
     if (!this.history.some((line) => this.isAdded(line))) return undefined;
     const { order, stores = [] } = this.check(this.history);
     for (const [i, after] of stores.slice(1).entries()) {
@@ -78,7 +80,9 @@ export class DeclaredEffects {
       const keys = new Set([...before[0]!.entries.keys(), ...after[0]!.entries.keys()]);
       const isChanged = (key: string): boolean =>
         entriesOf(before, key).every((a) => !entriesOf(after, key).some((b) => isSame(a, b)));
-      const key = [...keys].find((one) => isWatched(one, line.client) && isChanged(one));
+      const key = [...keys].find(
+        (one) => isWatched(one, line.client, inputOf(line).op) && isChanged(one),
+      );
       if (key !== undefined)
         return { key, client: line.client, call: line.label ?? callText(line.input) };
     }

@@ -367,3 +367,12 @@ test('a flat read without a result is not checked, unless another field may be t
   expect(parsed(flat(write, { op: 'read' }))[1]).toMatchObject({ return: 15, output: undefined });
   expect(() => parsed(flat(write, { op: 'read', answer7: 1 }))).toThrow('an object with "value"');
 });
+
+test('a cas with the status 404 has not swapped', () => {
+  const cas = { op: 'cas', key: 'k', from: 'x', to: 'y', status: 404 };
+  const history = (value: unknown): string => foreign(cas, get(value, { status: 200 }));
+  const verdictOf = (value: unknown): string =>
+    check(history(value), models['cas-register']).verdict;
+
+  expect([verdictOf(null), verdictOf('y')]).toEqual(['ok', 'illegal']);
+});

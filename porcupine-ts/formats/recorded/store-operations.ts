@@ -245,7 +245,9 @@ export class StoreOperations {
     const isNone = this.isTable && this.isStatus(output) && outcomeOfWord(output) === 'absent';
     if (this.returnsFlag(line)) {
       const isImplied = (output ?? '') === '' && context.isInlineSafe;
-      const ok = isImplied ? context.success : flagOf(output);
+      // A `cas` that has found no key has not swapped.
+      const implied = op === 'cas' && context.isAbsent ? false : context.success;
+      const ok = isImplied ? implied : flagOf(output);
       if (ok !== undefined) line['output'] = { ok };
       if (ok !== undefined && isImplied)
         this.readings.add(`the outcome of a ${String(op)} as its result`);
