@@ -106,8 +106,9 @@ describe('registers', () => {
 
   test('a completed read with an unknown result contradicts nothing', () => {
     const history = [a, done(2, 0, 9, read, undefined), done(3, 2, 3, read, { value: 'a' })];
-    expect(reasonOf(registerModel, history)).toBe('unknown');
-    expect(checkOperations(registerModel, history).reason).toBe('unreadable');
+    const late = history.with(1, done(2, 8, 9, read, undefined));
+    expect(checkOperations(registerModel, history).verdict).toBe('ok');
+    expect(checkOperations(registerModel, late).reason).toBe('ambiguous');
   });
 
   test('values that were written twice need no search', () => {
