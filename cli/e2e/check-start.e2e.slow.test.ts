@@ -71,6 +71,7 @@ test('check loads the checker and its output code, but not the simulator', () =>
     'framework/common/version.ts',
     'framework/definitions/define/check-class.ts',
     'framework/definitions/define/lab-alias.ts',
+    'framework/definitions/define/rules.ts',
     'framework/definitions/define/seed-range.ts',
     'framework/definitions/define/world-choices.ts',
     'framework/definitions/judge/check-history.ts',

@@ -169,7 +169,7 @@ describe('a seed names one run', () => {
   test.each([1, 2])('in a property with %i threads', async (jobs) => {
     const late = scenario(
       'autoFaults: { all: false, loss: true },',
-      "const replies = [await add(), await add(), await add()];" +
+      'const replies = [await add(), await add(), await add()];' +
         "t.expect('one', replies.some(Boolean));",
     );
     const options = { seed: 7, runs: 500, jobs, regressions: false, quiet: true } as const;

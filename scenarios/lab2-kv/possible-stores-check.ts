@@ -9,7 +9,7 @@ import {
 import type { PossibleStores } from './possible-stores.ts';
 import { timesOf, withTimes, type TimedInput } from './timed-input.ts';
 
-export const TOO_MANY_STORES =
+export const TOO_MANY_STORES: string =
   'too many states of the store are possible, so let fewer timers run at once, as with ' +
   '--set keys=3, give them a finite latest time, or let an operation choose among fewer options';
 

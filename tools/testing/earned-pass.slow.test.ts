@@ -118,7 +118,9 @@ test('the faults of an option need no id', async () => {
   const scenario = asking(() => 1, assert.ok);
   const faults = [{ kind: 'pause', node: 's', atMs: 9000 }] as const;
 
-  await expect(testProperty(scenario, { ...QUIET, faults })).rejects.toThrow('"fault 1" had no');
+  await expect(testProperty(scenario, { ...QUIET, faults, autoFaults: false })).rejects.toThrow(
+    '"fault 1" had no',
+  );
 });
 
 test('wrong clocks have tested code that is immune to them', async () => {
@@ -139,10 +141,11 @@ describe('state from an earlier run', () => {
   test('is named if it fails a scenario that the test imports', async () => {
     vi.stubEnv('FAULTLAB_REPEAT', '1');
     onTestFinished(() => void vi.unstubAllEnvs());
-    const tickets = new Set<string>();
-    const isNew = (): boolean => !tickets.has('t') && Boolean(tickets.add('t'));
+    // The first run and its repetition agree.
+    let tickets = 2;
+    const isLeft = (): boolean => tickets-- > 0;
 
-    await expect(testProperty(asking(isNew, assert.ok), QUIET)).rejects.toThrow(
+    await expect(testProperty(asking(isLeft, assert.ok), QUIET)).rejects.toThrow(
       /no longer runs as it did at first\. The\s+code\s+uses\s+state/,
     );
   });

@@ -1,4 +1,4 @@
-import { readdirSync, statSync, existsSync, rmSync } from 'node:fs';
+import { readdirSync, statSync, rmSync } from 'node:fs';
 import { join, basename, dirname } from 'node:path';
 import { worstExitCode } from '../../../framework/definitions/judge/exit-code.ts';
 import { runFolder } from '../../../framework/report/store/node-output-folder.ts';

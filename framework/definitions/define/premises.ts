@@ -14,6 +14,8 @@ export interface Premises {
   readonly missing: readonly string[];
   /** True if the checks hold under any load; see {@link ExperimentSupport.isBenchmarked}. */
   readonly isOpen: boolean;
+  /** True if the scenario declares that its checks rely on its faults; see `isScripted`. */
+  readonly isScripted: boolean;
   /** True if the scenario itself has chosen the plan's network profile. */
   readonly hasOwnProfile: boolean;
   /** True if the steady network is faster, or times out sooner, than all the scenario's own. */

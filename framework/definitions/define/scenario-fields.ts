@@ -27,7 +27,7 @@ export interface CourseFields {
   readonly once?: boolean | undefined;
   /**
    * True if the checks hold only under the scenario's own faults and load. It then refuses options
-   * such as `--crash` and `--time`. Default: false.
+   * such as `--crash` and `--time`. Its checks must still hold on a steady network. Default: false.
    */
   readonly isScripted?: boolean | undefined;
   /**

@@ -70,10 +70,11 @@ export function instrument(file: string, source: string, mutants: Mutant[]): str
     const two = parent?.type === 'TemplateLiteral' ? undefined : ofTwoValues(node);
     const operand = (name: string): string => `(${sourceText(two!.values[name === 'a' ? 0 : 1]!)})`;
     const withOperands = (is: string): string => `(${is.replaceAll(/\b[ab]\b/g, operand)})`;
+    const operands = two?.values.map(inner).join(', ');
     let text =
       two === undefined
         ? spliced(source, node, inner)
-        : `((a, b) => ${choice(two.right, two.wrong, withOperands)})(${two.values.map(inner).join(', ')})`;
+        : `((a, b) => ${choice(two.right, two.wrong, withOperands)})(${operands})`;
     const fixed = fixedValues(node, parent);
     if (fixed.length > 0)
       text = choice(text, Object.fromEntries(fixed.map((is) => [is, is])), String);
