@@ -10,7 +10,6 @@ import type { DrawStream } from '../../framework/definitions/define/scenario.ts'
 import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { targetsOf } from '../../sim/faults/target.ts';
 import { withLostLeaders, type LedCluster } from '../lost-leaders.ts';
-import { DeclaredEffects } from '../lab2-kv/declared-effects.ts';
 import type { Session } from './session.ts';
 
 /** The options of `withCluster` that put other work around the body. */
@@ -139,7 +138,7 @@ export function hasTargets(size: ClusterSize, fault: Parameters<typeof targetsOf
  * Says what a run's neighbours have done, and whether the test has changed one of their keys with
  * an added operation. Returns undefined if the run has no neighbours.
  */
-export function describeNeighbours({ t, neighbourChanges }: Session): string | undefined {
+export function describeNeighbours({ t, neighbourChanges, effects }: Session): string | undefined {
   const { plan, history } = t;
   if (plan.clients.length === 0) return undefined;
   const operations = history.lines
@@ -153,7 +152,7 @@ export function describeNeighbours({ t, neighbourChanges }: Session): string | u
   const names = plan.clients.map(({ id }) => id).join(', ');
   const calls = work.join(', ') || 'no calls';
   const made = `Beside the test, the lab's own clients (${names}) made ${calls}.`;
-  const change = new DeclaredEffects(history.lines).firstChange(
+  const change = effects?.().firstChange(
     (key, client) => key.includes(NEIGHBOUR_PREFIX) && !isNeighbour(client),
   );
   if (change === undefined) return made;

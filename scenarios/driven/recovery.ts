@@ -1,7 +1,7 @@
 /** Continues a run after the test's body, and checks that the cluster recovers. */
 import { whileProgressing } from '../../framework/definitions/define/progress.ts';
 import type { Deadlines } from './deadlines.ts';
-import { refuseChangedLock } from './locks.ts';
+import { refuseChangedLock } from './changed-lock.ts';
 import { PHASES } from './neighbours.ts';
 import type { Session } from './session.ts';
 

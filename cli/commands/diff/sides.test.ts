@@ -11,23 +11,23 @@ function told(whats: readonly string[], options: DiffOptions = {}): unknown[] {
 
 test('two seeds of one scenario, with the same code', () => {
   expect(told(['kv/chaos'], { seed: ['1', 'x'], impl: 'a.ts' })).toEqual([
-    ['kv/chaos', { seed: '1' }, 'a.ts', ''],
-    ['kv/chaos', { seed: 'x' }, 'a.ts', ''],
+    ['kv/chaos', { seed: '1', isTyped: true }, 'a.ts', ''],
+    ['kv/chaos', { seed: 'x', isTyped: true }, 'a.ts', ''],
   ]);
 });
 
 test('the reference implementation against other code, with one seed', () => {
   expect(told(['kv/chaos'], { seed: ['7'], impl: 'a.ts' })).toEqual([
-    ['kv/chaos', { seed: '7' }, undefined, 'original code'],
-    ['kv/chaos', { seed: '7' }, 'a.ts', 'with a.ts'],
+    ['kv/chaos', { seed: '7', isTyped: true }, undefined, 'original code'],
+    ['kv/chaos', { seed: '7', isTyped: true }, 'a.ts', 'with a.ts'],
   ]);
   expect(told(['kv/chaos'], { bug: 'KV1' })[1]).toContain('with bug KV1');
 });
 
 test('two scenarios, with one seed', () => {
   expect(told(['kv/chaos', 'lock/chaos'], { seed: ['3'] })).toEqual([
-    ['kv/chaos', { seed: '3' }, undefined, 'kv/chaos'],
-    ['lock/chaos', { seed: '3' }, undefined, 'lock/chaos'],
+    ['kv/chaos', { seed: '3', isTyped: true }, undefined, 'kv/chaos'],
+    ['lock/chaos', { seed: '3', isTyped: true }, undefined, 'lock/chaos'],
   ]);
 });
 
