@@ -36,10 +36,10 @@ const RETURNS_TRUE = `import { defineScenario } from 'faultlab';
 export default defineScenario({
   name: 'count',
   description: 'a node shows a number',
-  invariants: [{ name: 'small', check: () => true }],
+  invariants: [{ name: 'small', check: (_, { timeMs }) => (timeMs > 0 ? true : undefined) }],
   setup(t) {
     t.addNode('a', (env) => env.show({ n: 1 }));
-    t.addClient('c', (env) => env.sleep(100));
+    t.addClient('c', (env) => env.sleep(100).then(() => env.show({ n: 2 })));
   },
 });
 `;
@@ -82,7 +82,7 @@ test.each([
   ['run raft --invariants none.ts', 64, /none\.ts exports no invariant; found limit/],
   ['run raft --impl guide.ts', 64, /use --invariants guide\.ts/],
   ['sweep raft --count 1 --invariants common.mjs', 0, /"late" occurred in (\d+) of \1 runs/],
-  ['run true.scenario.ts', 64, /"small" returned true; return nothing/],
+  ['run true.scenario.ts', 64, /"small" returned both true and nothing/],
   ['run raft --time 1s --invariants never.mjs', 0, /"late" was not observed in this run/],
   ['sweep raft/chaos-3 --count 2 --invariants never.mjs', 2, /^vacuous[^]*observed in no run/],
   ['sweep raft/chaos-3 --count 8 --no-shrink --invariants matchers.mjs', 1, /\n +1 of your inv/],

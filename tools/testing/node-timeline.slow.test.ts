@@ -75,14 +75,15 @@ describe('a task has its chain of awaits', () => {
     expect(task!.waitsFor).toBe('a value from a channel');
   });
 
-  test('in each call of a recursive function', async () => {
+  test('with one frame for the calls of a recursive function', async () => {
     const descend = async (env: Env, depth: number): Promise<void> => {
       if (depth > 0) await descend(env, depth - 1); // descend
       await env.sleep(5000); // bottom
     };
     const [task] = await tasksOf((env) => descend(env, 2));
 
-    expect(linesOf(task!)).toEqual(['descend', 'descend', 'bottom'].map(lineOf));
+    expect(linesOf(task!)).toEqual(['descend', 'bottom'].map(lineOf));
+    expect(task!.frames.slice(1).map(({ count }) => count)).toEqual([2, 1]);
     expect(task).toMatchObject({ state: 'waiting', waitsFor: 'a timer of 5000 ms' });
   });
 });
