@@ -15,7 +15,7 @@ const FILES = {
   'twice.ts': example('deposits.ts').replace(/if \(number > .*\) \{/, 'if (true) {'),
   'correct.ts': bank,
   'wrong.ts': wrongBank,
-  'own-faults.ts': wrongBank.replace('setup(t)', `${NAP} $&`),
+  'own-faults.ts': wrongBank.replace('setup(t)', `autoFaults: false, ${NAP} $&`),
   'healed.ts': bank.replace('await t.clientsDone();', 't.heal(); $&'),
   'kv.ts': example('kv-async.ts'),
 };
@@ -35,7 +35,10 @@ describe("a sweep of a user's scenario", () => {
   const sweep = (line: string): ReturnType<typeof outcomeOf> => outcomeOf(`sweep ${line} --jobs 1`);
 
   test('searches for faults, with 10 seeds', async () => {
-    expect(await sweep('wrong.ts --bail')).toEqual([1, showing('--seed 1 --faults auto')]);
+    expect(await sweep('wrong.ts --bail')).toEqual([
+      1,
+      expect.stringMatching(/--seed 1\+\d+ --faults auto/),
+    ]);
     expect(await sweep('correct.ts')).toEqual([
       0,
       expect.stringMatching(/10 seeds.* single faults/),
@@ -56,6 +59,9 @@ describe("a sweep of a user's scenario", () => {
     );
     writeFileSync(join(cwd, 'edited.ts'), failing);
     await sweep('edited.ts --count 2');
+    // A refused sweep leaves the saved one as it is.
+    writeFileSync(join(cwd, 'edited.ts'), failing.replace('autoFaults: false,', ''));
+    expect(await sweep('edited.ts')).toEqual([64, showing('has faults of its own')]);
     writeFileSync(join(cwd, 'edited.ts'), bank);
 
     expect(await sweep('edited.ts --only-failed')).toEqual([0, showing('ran 2 runs')]);

@@ -34,11 +34,11 @@ test('a passing experiment saves a trace only on request', async () => {
 test('a headline with a file of faults has all options, and its path from any folder', async () => {
   writeFileSync(join(cwd, 'loss.json'), '[{"kind": "loss", "ppm": 100000, "atMs": 0}]');
   const options = 'kv/chaos --set keys=1 --profile lan --faults';
-  const { out } = await faultlab(`run ${options} loss.json`);
-  const again = await run('run 1/plan.json', { cwd: join(cwd, '.faultlab/kv/chaos') });
+  const { out } = await faultlab(`run ${options} loss.json --seed 2`);
+  const again = await run('run 2/plan.json', { cwd: join(cwd, '.faultlab/kv/chaos') });
 
-  expect(out).toContain(`pass  ${options} loss.json  seed 1`);
-  expect(again.out).toContain(`pass  ${options} ${realpathSync(join(cwd, 'loss.json'))}  seed 1`);
+  expect(out).toContain(`pass  ${options} loss.json  seed 2`);
+  expect(again.out).toContain(`pass  ${options} ${realpathSync(join(cwd, 'loss.json'))}  seed 2`);
 });
 
 test('a sweep says what it has checked, before the rest', async () => {

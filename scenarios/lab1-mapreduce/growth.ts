@@ -18,6 +18,8 @@ const checksums: Application = {
 
 export const growth: Scenario = defineScenario({
   name: 'mapreduce/growth',
+  // The scenario compares the job's output itself.
+  allow: ['unchecked-history'],
   description: 'the input grows; intermediate data must pass only between the workers',
   layers: mapReduceLayers,
   setup: () => undefined,
