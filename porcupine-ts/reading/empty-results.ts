@@ -19,10 +19,10 @@ export function foundNothing(input: unknown, output: unknown): boolean {
   return typeof output !== 'number' && reportsAbsence(output, (input as { key?: unknown }).key);
 }
 
-/** Returns true for a read of a built-in model that returned an object such as `{status: 404}`. */
+/** Returns true for a read of a built-in model whose result is like `{}` or `{status: 404}`. */
 export function readsMissingKey(model: AnyModel, input: unknown, output: unknown): boolean {
-  const { op, key } = Object(input) as { op?: unknown; key?: unknown };
+  const { op } = Object(input) as { op?: unknown };
   const shape = builtInOf(model)?.shapes[String(op)];
   if (shape === undefined || absentOutput(shape) === undefined) return false;
-  return isRecord(output) && reportsAbsence(output, key);
+  return isRecord(output) && foundNothing(input, output);
 }

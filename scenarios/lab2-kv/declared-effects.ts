@@ -4,7 +4,7 @@
  */
 import type { Entry, StoreOperation } from '../../kvsrv/index.ts';
 import { toOperation } from '../../porcupine-ts/history/recorded.ts';
-import { checkOperations } from '../../porcupine-ts/index.ts';
+import { checkOperations } from '../../porcupine-ts/check.ts';
 import type { VersionedKvInput, VersionedKvOutput } from '../../porcupine-ts/index.ts';
 import { openMaybe } from '../../porcupine-ts/models/open-maybe.ts';
 import { callText } from '../../framework/common/value-text.ts';
