@@ -1,6 +1,7 @@
 import type { StartResult } from '../../raft/index.ts';
 import type { Official } from './assertions.ts';
-import { serverIds, type Cluster } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import { serverIds } from './server-ids.ts';
 import { ELECTION_MS, type OfficialTest } from './official.ts';
 
 /** Size of each command in the test that counts the bytes sent in RPCs, in bytes. */

@@ -9,7 +9,8 @@ import {
 } from '../../framework/definitions/define/params.ts';
 import { ALSO, ALSO_TEXT, drawAlso } from './extra-faults.ts';
 import { limitFactorField, Official } from './assertions.ts';
-import { Cluster, leader, raftLayers, serverIds } from './cluster.ts';
+import { Cluster, leader, raftLayers } from './cluster.ts';
+import { serverIds } from './server-ids.ts';
 import { courseFigures } from './course-figures.ts';
 import { stricter } from '../stricter.ts';
 import { raftFields } from './settings.ts';

@@ -2,7 +2,7 @@ import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { diskErrors, type LabCluster, lostLeaders, shortWindows } from '../standard-variants.ts';
 import type { ChaosParams } from './chaos/chaos-plan.ts';
 import { raftChaos } from './chaos/chaos.ts';
-import { serverIds } from './cluster.ts';
+import { serverIds } from './server-ids.ts';
 
 const lab: LabCluster<ChaosParams> = {
   chaos: raftChaos(3),

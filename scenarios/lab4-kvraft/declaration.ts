@@ -1,7 +1,7 @@
 /** Declares the cluster of lab 4, for its chaos scenarios and for `withCluster`. */
 import type { ClusterDeclaration } from '../../framework/definitions/define/cluster.ts';
 import { isClient, LIMITS_MS, mayWait, toleranceOf } from '../clusters.ts';
-import { serverIds } from '../lab3-raft/cluster.ts';
+import { serverIds } from '../lab3-raft/server-ids.ts';
 import { slowdownOf } from '../lab3-raft/timing.ts';
 import { raftCluster, type ReplicaParams } from '../lab3-raft/declaration.ts';
 

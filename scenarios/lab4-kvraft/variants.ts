@@ -7,7 +7,7 @@ import {
   shortWindows,
   STEADY_LOAD,
 } from '../standard-variants.ts';
-import { serverIds } from '../lab3-raft/cluster.ts';
+import { serverIds } from '../lab3-raft/server-ids.ts';
 import type { ChaosParams } from './chaos/chaos-plan.ts';
 import { kvRaftChaos } from './chaos/chaos.ts';
 

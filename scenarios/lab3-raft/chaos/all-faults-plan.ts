@@ -25,7 +25,7 @@ import type { Decisions } from '../../../framework/definitions/define/plan.ts';
 import type { DrawStream } from '../../../framework/definitions/define/scenario.ts';
 import type { Tester } from '../../../framework/definitions/define/tester.ts';
 import { drawServerFaults } from './chaos-plan.ts';
-import { serverIds } from '../cluster.ts';
+import { serverIds } from '../server-ids.ts';
 
 /** The availability zones over which servers are spread. A fault can hit a whole zone. */
 export const ZONES = ['a', 'b', 'c'] as const;

@@ -5,7 +5,7 @@ import type { Phases } from '../../../framework/definitions/define/phases.ts';
 import type { Decisions } from '../../../framework/definitions/define/plan.ts';
 import type { DrawStream } from '../../../framework/definitions/define/scenario.ts';
 import { drawClients } from '../../../framework/definitions/define/clients.ts';
-import { serverIds } from '../cluster.ts';
+import { serverIds } from '../server-ids.ts';
 
 /** Network profiles on which a correct Raft makes progress once the faults end. */
 const PROFILES = [

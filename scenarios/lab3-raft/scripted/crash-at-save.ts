@@ -1,6 +1,6 @@
 import type { FaultAction } from '../../../sim/index.ts';
 import { markDrawn } from '../../../sim/faults/draw/drawn.ts';
-import { serverIds } from '../cluster.ts';
+import { serverIds } from '../server-ids.ts';
 import type { ScriptedTest } from '../scripted.ts';
 
 const SERVERS = 3;

@@ -4,7 +4,7 @@ import type { Tester } from '../../../framework/definitions/define/tester.ts';
 import { expectBoundedGrowth } from '../../../framework/authoring/workload/growth.ts';
 import { makeRsm, type Rsm, type RsmLayers } from '../../../raft/index.ts';
 import type { Env, Random } from '../../../sim/index.ts';
-import { serverIds } from '../../lab3-raft/cluster.ts';
+import { serverIds } from '../../lab3-raft/server-ids.ts';
 import { plannedPersister } from '../../lab3-raft/persister.ts';
 import { StateMachineJudge } from '../state-machine-judge.ts';
 import { ScriptedRaft } from './scripted-raft.ts';
