@@ -1,10 +1,41 @@
 /** Repeats a run to find where its tasks wait. */
 import { describeThrown } from '../../../sim/index.ts';
+import { settledEvent } from '../../definitions/recording/settled-event.ts';
 import type { TaskDump } from '../../definitions/recording/task.ts';
 import type { Job, JobReport } from './job.ts';
-import type { Repeatable } from './record-run.ts';
+import { MAX_CUT_SHARE, type Repeatable } from './record-run.ts';
 
 type Replay = Pick<JobReport, 'result' | 'tasks'> | undefined;
+
+/** The tasks of a longer stall are listed only on request, because that takes half a minute. */
+const MAX_WATCHED_EVENTS = 1_000_000;
+
+/** Ending the replay of a stall early takes a further run, so it must save this many events. */
+export const MIN_SAVED_EVENTS = 2000;
+
+/** Returns the event at which a replay of a stall can end, if that saves enough. */
+export function lastEventOfStall(run: Pick<JobReport, 'result' | 'trace'>): number | undefined {
+  const { events } = run.result;
+  const latest = Math.min(events - MIN_SAVED_EVENTS, MAX_CUT_SHARE * events);
+  const event = settledEvent(run);
+  return event !== undefined && event < latest ? event : undefined;
+}
+
+/**
+ * Returns the tasks of a stall at its end, or, given its trace, once its loop has repeated.
+ * @param isRequested true to watch even a very long run
+ */
+export async function dumpStall(
+  runs: { run(job: Job): Promise<Replay> },
+  run: Repeatable & { readonly trace?: JobReport['trace'] | undefined },
+  isRequested: boolean = false,
+): Promise<TaskDump | undefined> {
+  const { result, trace } = run;
+  const lastEvent = run.lastEvent ?? (trace && lastEventOfStall({ result, trace }));
+  if (!isRequested && (lastEvent ?? result.events) > MAX_WATCHED_EVENTS)
+    return `the run has ${result.events} events. To list them, use replay --explain`;
+  return await dumpTasks(runs, { ...run, lastEvent });
+}
 
 /**
  * Returns the suspended tasks at the end of a run, or after its `lastEvent`. Never throws, because
