@@ -59,7 +59,9 @@ server.listen(0, '127.0.0.1', () =>
       await event(watch(response.resume(), 'aborted end error close', log), 'close');
     },
     async 'a timeout and an abort'(log) {
-      const request = watch(http.get(url('/never'), { timeout: 10 }), EVENTS, log);
+      // On a busy machine, the timeout can precede the event `finish`.
+      const events = 'socket response error close';
+      const request = watch(http.get(url('/never'), { timeout: 10 }), events, log);
       await event(request, 'timeout');
       await event(request.destroy(), 'close');
       const signal = AbortSignal.timeout(5);
