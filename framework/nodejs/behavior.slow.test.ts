@@ -23,6 +23,7 @@ const ALONE = [
   'dgram.cjs',
   'fs.cjs',
   'details.cjs',
+  'options.cjs',
   'services.cjs',
   'module.mjs',
 ];

@@ -23,6 +23,9 @@ const simulate = simulatorOf(
         read() {
           const socket = connect().on('data', say).on('end', () => say('end'));
           if (option === 'keep') socket.setKeepAlive(true, 3000);
+          if (option === 'tuned')
+            socket.setKeepAlive({ enable: true, initialDelay: 3000, interval: 2000, count: 2 });
+          if (option === 'off') socket.setKeepAlive(true, 3000).setKeepAlive({ enable: false });
           if (option === 'write') setTimeout(() => socket.write('x'), 5000);
         },
         async iterate() {
@@ -35,6 +38,13 @@ const simulate = simulatorOf(
           setTimeout(() => {}, 100);
         },
         open: () => connect().on('connect', () => console.log('connected')),
+        upgrade: () => require('node:http').createServer().on('upgrade', ({ headers }, socket) => {
+          const key = headers['sec-websocket-key'] + '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
+          const accept = require('node:crypto').hash('sha1', key, 'base64');
+          socket.write(['HTTP/1.1 101 OK', 'Connection: Upgrade', 'Upgrade: websocket',
+            'Sec-WebSocket-Accept: ' + accept, '', ''].join('\\r\\n'));
+        }).listen(80),
+        subscribe: () => (new WebSocket('ws://server').onclose = ({ code }) => say(code)),
         file() {
           console.log(process.pid, fs.existsSync('/tmp/state'));
           fs.writeFileSync('/tmp/state', 'saved');
@@ -83,6 +93,8 @@ test.each<[string, string, string, FaultAction[], string[]]>([
     [partition(19_000)],
     ['ETIMEDOUT at 13'],
   ],
+  ['keep-alive follows its options', 'idle', 'read tuned', [partition(19_000)], ['ETIMEDOUT at 7']],
+  ['keep-alive can be turned off', 'idle', 'read off', [halfOpen], []],
   ['keep-alive survives a short partition', 'idle', 'read keep', [partition(9000)], []],
   ['keep-alive survives a pause', 'idle', 'read keep', [pause], []],
   [
@@ -98,6 +110,13 @@ test.each<[string, string, string, FaultAction[], string[]]>([
   const { lines, result } = await simulate([server, client], { faults });
 
   expect([result.verdict, lines]).toEqual(['pass', expected]);
+});
+
+test('an idle WebSocket notices a half-open crash after a minute', async () => {
+  const options = { durationMs: 70_000 };
+  const { lines } = await simulate(['upgrade', 'subscribe'], { faults: [halfOpen] }, options);
+
+  expect(lines).toEqual(['1006 at 60']);
 });
 
 test("a crash follows the loss of the server's SYN", async () => {

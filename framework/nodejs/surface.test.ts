@@ -11,7 +11,7 @@ import { FileHandle } from './disk/file-handle.ts';
 import { processGlobals } from './globals.ts';
 import { LANGUAGE_BUILTINS, NEEDS_PROCESS, REPLACED } from './runtime/global-names.ts';
 import { inSomeProcess } from './runtime/current.ts';
-import { unsupported } from './runtime/unsupported.ts';
+import { isRefused } from './testing/is-refused.ts';
 
 /** The other globals that only compute, or that cannot be instantiated without a refused one. */
 const PURE_GLOBALS: readonly string[] = (
@@ -130,8 +130,6 @@ test('no name of Node.js is missing, which a program would get as a TypeError', 
   const paths = String(
     execFileSync(process.execPath, args, { input: LIST_NAMES, stdio: 'pipe' }),
   ).trim();
-  const isRefused = (value: unknown): boolean =>
-    typeof value === 'function' && String(value) === String(unsupported(''));
   const isMissing = (path: string): boolean => {
     const [root = '', ...keys] = path.split(' ');
     let value: unknown = { global: processGlobals(), FileHandle }[root] ?? builtinModule(root);

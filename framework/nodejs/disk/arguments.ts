@@ -52,6 +52,7 @@ export interface Options {
   readonly withFileTypes?: boolean;
   readonly throwIfNoEntry?: boolean;
   readonly bufferSize?: number;
+  readonly buffer?: unknown;
 }
 
 /** Returns the options of a function that also accepts just an encoding. */
@@ -127,6 +128,15 @@ export function secondsOf(time: unknown, name: string, nowSeconds: number): numb
 export function viewOf(view: unknown, name: string = 'buffer'): Buffer {
   if (!ArrayBuffer.isView(view)) throw argumentError(name, BYTES, view);
   return Buffer.from(view.buffer, view.byteOffset, view.byteLength);
+}
+
+/** Copies a file's content into the option `buffer` of `readFile`, which may be a function. */
+export function intoBuffer(content: Buffer, given: unknown): Buffer {
+  const name = typeof given === 'function' ? 'options.buffer()' : 'options.buffer';
+  const target = viewOf(typeof given === 'function' ? given(content.length) : given, name);
+  if (target.length >= content.length) return target.subarray(0, content.copy(target));
+  const reason = `is smaller than the file size of ${content.length} bytes`;
+  throw valueError(`${name}.byteLength`, target.length, reason);
 }
 
 export function viewsOf(views: unknown): Buffer[] {

@@ -2,8 +2,14 @@
 import { promisify } from 'node:util';
 import type { DiskError } from '../../../sim/index.ts';
 import { complete, mapValues, promised, type Callback } from '../runtime/callbacks.ts';
-import { abortError, fileError, requireFunction, requireType } from '../runtime/errors.ts';
-import { bytesOf, optionsOf } from './arguments.ts';
+import {
+  abortError,
+  fileError,
+  requireFunction,
+  requireType,
+  validSignal,
+} from '../runtime/errors.ts';
+import { bytesOf, optionsOf, type Options } from './arguments.ts';
 import { noteFaultedCall, withCaller } from './faulted-calls.ts';
 import { fileSystem } from './file-system.ts';
 import { onFile, operations, type Operation } from './operations.ts';
@@ -86,6 +92,20 @@ function writeFile(...args: unknown[]): void {
   });
 }
 
+/** Adapts `stat`, `lstat` or `fstat`, whose options differ from those of the synchronous form. */
+function abortableStat(name: string): Start {
+  return withCallback((file: never, given: Options | null) => {
+    const { bigint, throwIfNoEntry, signal } = given ?? {};
+    const options = { bigint, throwIfNoEntry: name !== 'stat' || throwIfNoEntry };
+    const work = operations[name]!(file, options as never);
+    validSignal(signal);
+    return () => {
+      if (signal?.aborted === true) throw abortError(signal);
+      return work();
+    };
+  });
+}
+
 function throwIfFailed(error: unknown): void {
   if (error) throw error as Error;
 }
@@ -95,6 +115,9 @@ export const callbacks: Record<string, Start> = {
   fsync: fsync as Start,
   fdatasync: fsync as Start,
   writeFile,
+  stat: abortableStat('stat'),
+  lstat: abortableStat('lstat'),
+  fstat: abortableStat('fstat'),
   read: passingBuffer('read', 'bytesRead'),
   readv: passingBuffer('readv', 'bytesRead'),
   write: passingBuffer('write', 'bytesWritten'),

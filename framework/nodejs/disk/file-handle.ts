@@ -105,8 +105,8 @@ export class FileHandle extends EventEmitter {
     return WriteStream(undefined, { ...options, fd: this });
   }
 
-  readableWebStream(): unknown {
-    return Readable.toWeb(this.createReadStream({ autoClose: false }) as Readable);
+  readableWebStream({ autoClose = false }: { autoClose?: boolean } = {}): unknown {
+    return Readable.toWeb(this.createReadStream({ autoClose }) as Readable);
   }
 
   readLines(options?: object): unknown {
@@ -121,7 +121,9 @@ const isIterable = (data: unknown): data is AsyncIterable<string> =>
 
 /** Adapts a function whose data may be a stream. */
 function takingStream(start: Promising): Promising {
-  return async (file, data, given) => {
+  return async (file, data, options) => {
+    // Node.js does not sync a file handle, whatever the option `flush` says.
+    const given = typeof file === 'number' ? { ...optionsOf(options), flush: false } : options;
     if (!isIterable(data)) return await start(file, data, given);
     const { encoding, signal } = optionsOf(given);
     const chunks: Buffer[] = [];

@@ -24,6 +24,7 @@ import {
   descriptorOf,
   encoded,
   flagsOf,
+  intoBuffer,
   modeOf,
 } from './arguments.ts';
 import { nameOf, optionsOf, positionOf, rangeOf, secondsOf, viewOf, viewsOf } from './arguments.ts';
@@ -152,9 +153,10 @@ function writeFile(file: unknown, data: unknown, given?: unknown): Work<void> {
 function readFile(file: unknown, given?: unknown): Work<Buffer | string> {
   const options = optionsOf(given);
   return withDescriptor(file, options, (fd) => {
-    const bytes =
+    const content =
       fd === 0 ? Buffer.alloc(0) : onFile('read', fd, (opened) => opened.read(Infinity))();
-    const { encoding } = options;
+    const { encoding, buffer } = options;
+    const bytes = buffer === undefined ? content : intoBuffer(content, buffer);
     return encoding && encoding !== 'buffer' ? bytes.toString(encoding) : bytes;
   });
 }

@@ -67,8 +67,8 @@ function requireDeterministic(key: unknown): void {
   if (!['rsa', 'ed25519', 'ed448'].includes(scheme)) rejectUse(`a random signature (${scheme})`);
 }
 
-function createSign(algorithm: string): host.Sign {
-  const signer = host.createSign(algorithm);
+function createSign(...given: Parameters<typeof host.createSign>): host.Sign {
+  const signer = host.createSign(...given);
   const sign = signer.sign.bind(signer) as (...args: unknown[]) => unknown;
   return Object.assign(signer, {
     sign(key: unknown, encoding: unknown) {

@@ -1,16 +1,22 @@
 /** Simulates `node:dgram`. Each datagram is one message, which may be lost or duplicated. */
 import host from 'node:dgram';
 import { errorMonitor, EventEmitter } from 'node:events';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, BlockList } from 'node:net';
 import { resolveHost } from '../network/addresses.ts';
 import { networkInterface } from '../network/interface.ts';
-import { addressInfo, type Lookup } from '../network/endpoint.ts';
+import {
+  addressInfo,
+  blockedError,
+  rejectSharedPort,
+  validBlockList,
+} from '../network/endpoint.ts';
+import type { Lookup, PortSharing } from '../network/endpoint.ts';
 import type { Callback } from '../runtime/callbacks.ts';
 import { perProcess } from '../runtime/current.ts';
 import { allowType, argumentError, codedError, lookupError } from '../runtime/errors.ts';
 import { requireType, socketError, validPort, validSignal } from '../runtime/errors.ts';
 import { LoopReference } from '../runtime/event-loop.ts';
-import { refuseMissing, simulateModule } from '../runtime/unsupported.ts';
+import { refuseMissing, rejectUse, simulateModule } from '../runtime/unsupported.ts';
 
 interface Datagram {
   /** The bytes, as a Latin-1 string. */
@@ -76,6 +82,8 @@ class Socket extends EventEmitter {
   #isConnecting = false;
   #lookup: Lookup | undefined;
   #sizes: Partial<Record<'recv' | 'send', number | undefined>> = {};
+  #sharing: PortSharing = {};
+  readonly #blockLists: { sendBlockList?: BlockList; receiveBlockList?: BlockList } = {};
 
   constructor(options: string | host.SocketOptions, listener?: Callback) {
     super();
@@ -89,6 +97,9 @@ class Socket extends EventEmitter {
     allowType(options.lookup, 'lookup', 'function');
     this.#lookup = options.lookup as Lookup | undefined;
     this.#sizes = { recv: options.recvBufferSize, send: options.sendBufferSize };
+    this.#sharing = options;
+    for (const name of ['sendBlockList', 'receiveBlockList'] as const)
+      if (options[name]) this.#blockLists[name] = validBlockList(options[name], name);
     const signal = validSignal(options.signal);
     const abort = (): void => void (this.#state === 'closed' || this.close());
     if (signal?.aborted === true) abort();
@@ -111,8 +122,14 @@ class Socket extends EventEmitter {
       this.on('listening', listening).on(errorMonitor, forget);
     }
     const [first, second] = args as [host.BindOptions | number | undefined, string | undefined];
-    const { port, address } =
-      typeof first === 'object' && first !== null ? first : { port: first, address: second };
+    const {
+      port,
+      address,
+      fd = 0,
+    }: host.BindOptions = typeof first === 'object' && first !== null
+      ? first
+      : { port: first, address: second };
+    if (fd > 0) rejectUse('a socket on a file descriptor');
     const name = address || (this.type === 'udp4' ? '0.0.0.0' : '::');
     this.#loop.nextTick(() =>
       this.#lookUp(name, (error, found) => {
@@ -128,7 +145,12 @@ class Socket extends EventEmitter {
   #bindNow(address: string, wanted: number): void {
     const sockets = boundSockets();
     const port = wanted || this.#nic.freePort(sockets);
-    if (!this.#nic.isOwn(address) || sockets.has(port)) {
+    const holder = sockets.get(port);
+    if (holder) {
+      const held = { address: holder.address().address, sharing: holder.#sharing };
+      rejectSharedPort(held, { address, sharing: this.#sharing });
+    }
+    if (!this.#nic.isOwn(address) || holder) {
       this.#state = 'new';
       const code = this.#nic.isOwn(address) ? 'EADDRINUSE' : 'EADDRNOTAVAIL';
       return void this.emit(
@@ -154,6 +176,8 @@ class Socket extends EventEmitter {
       else callback(error);
     };
     this.#resolve(args[0], fail, (address) => {
+      const blocked = blockedError(this.#blockLists.sendBlockList, address);
+      if (blocked) return fail(blocked);
       this.#isConnecting = false;
       this.#remote = addressInfo(address, number);
       if (callback !== undefined) this.once('connect', callback);
@@ -178,6 +202,8 @@ class Socket extends EventEmitter {
     allowType(args[1] ?? undefined, 'address', 'string');
     const data = bytes.toString('latin1');
     this.#resolve(this.#remote?.address ?? args[1], callback, (address) => {
+      const blocked = blockedError(this.#blockLists.sendBlockList, address);
+      if (blocked) return callback?.(blocked);
       const isTooLong = data.length > MAX_BYTES;
       if (isTooLong) return callback?.(socketError('EMSGSIZE', 'send', { address, port }));
       const route = this.#nic.routeTo(address);
@@ -254,8 +280,9 @@ class Socket extends EventEmitter {
     return this;
   }
 
-  /** Returns false if the socket is connected to another sender. */
+  /** Returns false if the socket is connected to another sender, or blocks this one. */
   accepts({ address, port }: AddressInfo): boolean {
+    if (blockedError(this.#blockLists.receiveBlockList, address)) return false;
     return !this.#remote || (this.#remote.address === address && this.#remote.port === port);
   }
 

@@ -7,6 +7,7 @@ import host from 'node:http';
 import hostHttps from 'node:https';
 import { createRequire } from 'node:module';
 import { atRunEnd, runningNode } from '../running-node.ts';
+import { parseEndpoint } from '../network/endpoint.ts';
 import { followRequests, isReceiving } from '../network/request-timeouts.ts';
 import { Server as NetServer, socketsOf } from '../network/server.ts';
 import type { Socket } from '../network/socket.ts';
@@ -148,8 +149,27 @@ Object.assign(Server.prototype as object, {
   },
 });
 
+/** The host's reading of the option `proxyEnv`, which it stores in the agent. */
+interface ProxyConfig {
+  readonly protocol: string;
+  readonly proxyConnectionOptions: object;
+  shouldUseProxy(host: string, port: unknown): boolean;
+}
+
+/** Connects to the server, or to the agent's proxy. The host has already adapted the request. */
+function createConnection(this: object | undefined, ...args: unknown[]): Socket {
+  const key = Object.getOwnPropertySymbols(this ?? {}).find(
+    (s) => s.description === 'kProxyConfig',
+  );
+  const proxy = key && (Reflect.get(this!, key) as ProxyConfig | null);
+  const [{ host: name, port, path }, callback] = parseEndpoint(args);
+  if (!proxy || path || !proxy.shouldUseProxy(name || 'localhost', port)) return connect(...args);
+  if (proxy.protocol !== 'http:') rejectUse('TLS (a proxy with an https: URL)');
+  return connect({ ...proxy.proxyConnectionOptions }, callback);
+}
+
 const Agent = subclass(host.Agent, (self, args) => void Reflect.apply(host.Agent, self, args), {
-  createConnection: connect,
+  createConnection,
 });
 
 const globalAgent = perProcess(() => ({

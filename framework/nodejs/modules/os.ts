@@ -1,5 +1,6 @@
 /** Simulates `node:os`. Every node is a Linux machine with one core, named after the node. */
 import host from 'node:os';
+import { encoded, type Options } from '../disk/arguments.ts';
 import { addressOf } from '../network/addresses.ts';
 import { currentProcess } from '../runtime/current.ts';
 import { simulateModule } from '../runtime/unsupported.ts';
@@ -25,7 +26,10 @@ export const os: object = simulateModule('os', host, {
   endianness: () => 'LE',
   tmpdir: () => '/tmp',
   homedir: () => HOME,
-  userInfo: () => ({ uid: 1000, gid: 1000, username: 'node', homedir: HOME, shell: null }),
+  userInfo(options?: Options | null) {
+    const [username, homedir] = ['node', HOME].map((name) => encoded(name, options ?? {}));
+    return { uid: 1000, gid: 1000, username, homedir, shell: null };
+  },
   availableParallelism: () => 1,
   cpus: () => [
     { model: 'simulated', speed: 1000, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } },

@@ -1,5 +1,5 @@
 /** The POSIX version of `node:path`, with relative paths based on the simulated directory. */
-import { posix } from 'node:path';
+import { posix, win32 } from 'node:path';
 import hostUrl from 'node:url';
 import { fileSystem } from '../disk/file-system.ts';
 
@@ -14,7 +14,12 @@ path['posix'] = path;
 
 export const url: object = {
   ...hostUrl,
-  pathToFileURL: (file: string) =>
-    hostUrl.pathToFileURL(resolve(file) + (file.endsWith('/') ? '/' : ''), { windows: false }),
-  fileURLToPath: (file: string | URL) => hostUrl.fileURLToPath(file, { windows: false }),
+  pathToFileURL(file: string, options?: hostUrl.PathToFileUrlOptions) {
+    const windows = options?.windows ?? false;
+    const isAbsolute = windows && win32.isAbsolute(file);
+    const full = isAbsolute ? file : resolve(file) + (file.endsWith('/') ? '/' : '');
+    return hostUrl.pathToFileURL(full, { windows });
+  },
+  fileURLToPath: (file: string | URL, options?: hostUrl.FileUrlToPathOptions) =>
+    hostUrl.fileURLToPath(file, { windows: options?.windows ?? false }),
 };

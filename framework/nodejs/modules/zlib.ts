@@ -33,7 +33,9 @@ class ZlibStream extends Transform {
 
   constructor(format: string, options?: TransformOptions) {
     super(options);
-    this.#engine = Reflect.construct(hostExports[format]!, [options]) as Engine;
+    // Node.js does not limit the output of a stream, but its synchronous engine would.
+    const unlimited = { ...options, maxOutputLength: undefined };
+    this.#engine = Reflect.construct(hostExports[format]!, [unlimited]) as Engine;
   }
 
   override _transform(chunk: Buffer, _encoding: unknown, done: TransformCallback): void {

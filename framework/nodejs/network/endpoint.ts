@@ -1,6 +1,6 @@
 /** Parses and validates the arguments of `connect` and `listen`. */
 import type { LookupAddress } from 'node:dns';
-import { isIP, type AddressInfo } from 'node:net';
+import { BlockList, isIP, type AddressInfo } from 'node:net';
 import { inspect } from 'node:util';
 import {
   allowType,
@@ -10,6 +10,7 @@ import {
   validPort,
   valueError,
 } from '../runtime/errors.ts';
+import { rejectUse } from '../runtime/unsupported.ts';
 
 /** A function like `dns.lookup`. */
 export type Lookup = (
@@ -18,8 +19,21 @@ export type Lookup = (
   done: (error: Error | null, found?: string | LookupAddress[], family?: number) => void,
 ) => void;
 
+/** The options with which Linux lets two sockets have the same port. */
+export interface PortSharing {
+  readonly reusePort?: boolean | undefined;
+  readonly reuseAddr?: boolean | undefined;
+  readonly ipv6Only?: boolean | undefined;
+}
+
+/** The local address of a socket, and how the socket shares its port. */
+export interface Binding {
+  readonly address: string;
+  readonly sharing: PortSharing;
+}
+
 /** The options of `connect` and of `listen`. */
-export interface Endpoint {
+export interface Endpoint extends PortSharing {
   readonly port?: number | string | undefined;
   readonly host?: string | undefined;
   readonly path?: string | null | undefined;
@@ -32,6 +46,7 @@ export interface Endpoint {
   readonly autoSelectFamily?: boolean;
   readonly autoSelectFamilyAttemptTimeout?: number;
   readonly fd?: number;
+  readonly handle?: unknown;
 }
 
 /** Parses the arguments of `connect` or `listen`: options, a path, or a port and a host. */
@@ -61,6 +76,30 @@ export function familyError(family: unknown, host: string, port: number): Error 
 
 export function invalidAddress(address: unknown): Error {
   return codedError('ERR_INVALID_IP_ADDRESS', `Invalid IP address: ${String(address)}`, TypeError);
+}
+
+/**
+ * Ends the run if the options of two sockets ask to share a port. A simulated port has one socket,
+ * and `EADDRINUSE` would blame a correct program.
+ */
+export function rejectSharedPort(first: Binding, second: Binding): void {
+  const option = (['reusePort', 'reuseAddr'] as const).find(
+    (name) => first.sharing[name] && second.sharing[name],
+  );
+  const [v4, v6] = [4, 6].map((family) => [first, second].find((b) => isIP(b.address) === family));
+  const reason = option ?? (v4 && v6?.sharing.ipv6Only && 'ipv6Only');
+  if (reason) rejectUse(`the option "${reason}" for two sockets on one port`);
+}
+
+export function validBlockList(list: unknown, option: string): BlockList {
+  if (BlockList.isBlockList(list)) return list;
+  throw argumentError(`options.${option}`, 'an instance of net.BlockList', list);
+}
+
+/** Returns undefined unless the list blocks the address. */
+export function blockedError(list: BlockList | undefined, address: string): Error | undefined {
+  if (list?.check(address, isIP(address) === 6 ? 'ipv6' : 'ipv4') !== true) return undefined;
+  return codedError('ERR_IP_BLOCKED', `IP(${address}) is blocked by net.BlockList`);
 }
 
 /** Throws if the options of `connect` are invalid. */

@@ -5,10 +5,10 @@ import { Connection, type ConnectionHost } from './connection.ts';
 import { Driver } from './driver.ts';
 import { networkInterface, type NetworkInterface, type Route } from './interface.ts';
 import { isSegment, otherEnd, type Segment } from './segment.ts';
+import type { Binding } from './endpoint.ts';
 
 /** A listening socket. */
-export interface Listener {
-  readonly address: string;
+export interface Listener extends Binding {
   /** Called with each connection whose handshake has completed. */
   accept(connection: Connection): void;
 }

@@ -15,6 +15,8 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
     'Use an http: URL, or turn TLS off in the options of the client or server.',
   ],
   [/dispatcher/, 'Import it from the package undici instead.'],
+  [/one port/, 'Open one socket for each port.'],
+  [/socket on a|server on a/, 'Use a port or a path instead.'],
   [/^http2\./, 'Use HTTP/1.1.'],
   [/^(child_process|cluster)\./, 'Run the other program as a node of its own, with nodeProgram.'],
   [/^worker_threads\./, 'Do the work on the main thread, or in a node of its own.'],

@@ -26,6 +26,8 @@ interface SimulationOptions extends NodeProgramOptions {
   readonly seed?: number;
   /** Default: `main.cjs`. */
   readonly entry?: string;
+  /** Default: 20 s. */
+  readonly durationMs?: number;
 }
 
 type Simulate = (
@@ -35,11 +37,12 @@ type Simulate = (
 ) => Promise<{ lines: string[]; result: RunResult; labels: Set<string>; trace: Trace }>;
 
 /**
- * Returns a function that runs a program on the nodes `server` and `client` for 20 s. Each of its
+ * Returns a function that runs a program on the nodes `server` and `client`. Each of its
  * `parts` has the arguments for one node, separated by spaces.
  */
 export function simulatorOf(file: (name: string) => string): Simulate {
-  return async (parts, world = {}, { seed = 1, entry = 'main.cjs', ...options } = {}) => {
+  return async (parts, world = {}, given = {}) => {
+    const { seed = 1, entry = 'main.cjs', durationMs = 20_000, ...options } = given;
     const lines: string[] = [];
     const onOutput = (line: string): void => void lines.push(line);
     const trace = new Trace();
@@ -53,7 +56,7 @@ export function simulatorOf(file: (name: string) => string): Simulate {
           t.addNode(i === 0 ? 'server' : 'client', nodeProgram(file(entry), settings));
         }
       },
-      run: (t) => t.sleep(20_000),
+      run: (t) => t.sleep(durationMs),
     });
     const plan = makePlan(scenario, String(seed), {});
     // After a failure, `runScenario` would bundle this file, and with it most of the project.
