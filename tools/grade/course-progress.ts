@@ -43,6 +43,17 @@ export interface Task {
 /** The version with which each test has passed all seeds, by the test's name. */
 export type PassedVersions = Readonly<Record<string, string>>;
 
+/** The verdict of a test. It is `sampled` if one seed has passed, and `passed` if all have. */
+export interface TestState {
+  readonly kind: 'untested' | 'sampled' | 'undecided' | 'passed' | 'unwritten' | 'failed';
+  /** The seed with which the test has not passed. */
+  readonly seed?: string | undefined;
+  /** The part whose code an `unwritten` test needs. */
+  readonly needs?: string | undefined;
+  /** True if a `passed` test earns no point, because the tested code is not the student's. */
+  readonly isUnearned?: boolean | undefined;
+}
+
 /** The progress in one part of a lab. */
 export interface PartProgress {
   /**
@@ -107,11 +118,10 @@ export class CourseProgress {
 
   record(step: CourseStep, result: StepResult): void {
     const { test, version } = step;
-    // A failure is expected while the test's part has a stub.
-    const isUnwritten = result.kind === 'failed' && step.stub !== undefined;
-    const shown: StepResult = isUnwritten
-      ? { ...result, kind: 'unwritten', part: test.part }
-      : result;
+    const shown: StepResult =
+      result.kind === 'failed' && expectsFailure(step)
+        ? { ...result, kind: 'unwritten', part: test.part }
+        : result;
     this.results.set(test.name, { version, result: shown });
     if (result.kind === 'failed') this.failedSeeds.set(test.name, sweptSeed(result.result));
   }
@@ -126,24 +136,18 @@ export class CourseProgress {
 
   progressIn(part: string): PartProgress {
     const steps = this.steps.filter(({ test }) => test.part === part);
-    const kinds = steps.map((step) => this.resultOf(step)?.kind);
-    const passed = kinds.filter((kind) => kind === 'sampled' || kind === 'passed').length;
-    const counts = { passed, tests: steps.length, isSampled: kinds.includes('sampled') };
-    const { obstacle } = this.blocked().find(({ test }) => test.part === part) ?? {};
-    if (obstacle?.kind === 'unwritten') {
-      const { part: needs } = obstacle;
-      return {
-        ...counts,
-        ...(needs === part ? { state: 'unwritten' } : { state: 'blocked', needs }),
-      };
-    }
-    if (obstacle !== undefined) {
-      const hasFailed = obstacle.kind === 'failed' && obstacle.result.verdict !== 'unknown';
-      return { ...counts, state: hasFailed ? 'failing' : 'undecided' };
-    }
-    if (passed === 0) return { ...counts, state: 'untested' };
-    if (passed < steps.length || counts.isSampled) return { ...counts, state: 'passing' };
-    return { ...counts, state: steps.some(({ test }) => test.unearned) ? 'borrowed' : 'done' };
+    const states = steps.map((step) => this.stateOf(step));
+    return partProgress(part, states);
+  }
+
+  stateOf(step: CourseStep): TestState {
+    const result = this.resultOf(step);
+    if (result === undefined) return { kind: 'untested' };
+    if (result.kind === 'error') return { kind: 'undecided' };
+    if (!isObstacle(result)) return result.kind === 'passed' ? passOf(step) : { kind: 'sampled' };
+    const { verdict, seed } = result.result;
+    if (result.kind === 'unwritten') return { kind: 'unwritten', seed, needs: result.part };
+    return { kind: verdict === 'unknown' ? 'undecided' : 'failed', seed };
   }
 
   /** Returns undefined if the test has not run with the current code. */
@@ -236,6 +240,31 @@ export class CourseProgress {
     }
     return runnable;
   }
+}
+
+/** Returns true if a failure only shows work to do, because the test's part still has a stub. */
+export function expectsFailure({ stub }: CourseStep): boolean {
+  return stub !== undefined;
+}
+
+/** Returns the state of a test that has passed all of its seeds. */
+export function passOf({ test }: CourseStep): TestState {
+  return { kind: 'passed', ...(test.unearned !== undefined && { isUnearned: true }) };
+}
+
+/** Sums up the states of all tests of a part. */
+export function partProgress(part: string, states: readonly TestState[]): PartProgress {
+  const first = (kind: TestState['kind']) => states.find((state) => state.kind === kind);
+  const passed = states.filter(({ kind }) => kind === 'sampled' || kind === 'passed').length;
+  const counts = { passed, tests: states.length, isSampled: first('sampled') !== undefined };
+  const needs = first('unwritten')?.needs;
+  if (first('failed')) return { ...counts, state: 'failing' };
+  if (needs === part) return { ...counts, state: 'unwritten' };
+  if (needs !== undefined) return { ...counts, state: 'blocked', needs };
+  if (first('undecided')) return { ...counts, state: 'undecided' };
+  if (passed === 0) return { ...counts, state: 'untested' };
+  if (passed < states.length || counts.isSampled) return { ...counts, state: 'passing' };
+  return { ...counts, state: states.some(({ isUnearned }) => isUnearned) ? 'borrowed' : 'done' };
 }
 
 export function isObstacle(result: StepResult): result is Obstacle {

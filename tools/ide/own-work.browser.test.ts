@@ -8,6 +8,7 @@ import { packageFile } from '../../framework/common/node-package-file.ts';
 import { serveSite } from '../site/testing/node-serve.ts';
 import { describePages, TIMEOUT_MS } from '../viewer/testing/node-pages.ts';
 import { clickButton, downloadFile, waitForText } from '../viewer/testing/node-playground.ts';
+import saved from './app/ui/saved-by-0.23.0.json' with { type: 'json' };
 import {
   example,
   replaceCode,
@@ -49,6 +50,21 @@ const tabsOf = (page: Page): Promise<string[]> =>
   page.getByRole('toolbar', { name: 'Files' }).locator('[aria-pressed]').allInnerTexts();
 
 const rowsOf = (page: Page): Locator => page.locator('.report .timeline li > :first-child');
+
+const reportOf = (page: Page): Promise<string> => page.locator('.report').innerText();
+
+const waitUntilIdle = (page: Page): Promise<void> =>
+  waitForText(page, '.result .foot', 'No test is running');
+
+/** Presses Test and then Stop, before any test can finish. */
+async function testAndStop(page: Page): Promise<void> {
+  await page.evaluate(`(async () => {
+    document.querySelector('.code .primary').click();
+    await Promise.resolve();
+    document.querySelector('.result .foot button').click();
+  })()`);
+  await waitUntilIdle(page);
+}
 
 describePages('the work in the page of the labs', (pages) => {
   let blank: Page;
@@ -183,35 +199,91 @@ describePages('the work in the page of the labs', (pages) => {
     expect(await storedFile(own, 'raft.ts')).toMatch(/^\/\/ one\n\/\/ two\n\/\*\* Lab 3/);
   });
 
-  test('stopped tests of the same code keep the stored pass', async () => {
+  test('tabs share their options and results, and a stopped run stays in its lab', async () => {
+    const label = "Use Faultlab's code for the earlier labs";
+    const first = await visit('4B');
+    const second = await openTab(first.context(), '4B');
+    await first.getByLabel(label).check();
+    await expect.poll(() => second.getByLabel(label).isChecked()).toBe(true);
+    await first.keyboard.press('Control+s');
+    await waitForText(first, '.report', 'To do: lab 4A');
+    await waitUntilIdle(first);
+    const parts = await first.locator('.parts').innerText();
+    await expect.poll(() => second.locator('.parts').innerText()).toBe(parts);
+    await testAndStop(second);
+    await first.reload();
+    expect(await first.locator('.parts').innerText()).toBe(parts);
+    expect(await first.getByLabel(label).isChecked()).toBe(true);
+    await second.getByLabel(label).uncheck();
+    await waitForText(first, '.report', "This result is for a test with Faultlab's code");
+    await second.getByLabel(label).check();
+    await second.close();
+
+    await openPart(first, '4A', 'rsm.ts');
+    const hang = "console.log('hangs');\n/(a+)+b/.test('a'.repeat(99));\n$&";
+    const skeleton = readFileSync(packageFile('examples/skeletons/labs/rsm.ts'), 'utf8');
+    await replaceCode(first, skeleton.replaceAll(/throw new NotImplemented/g, hang));
+    await first.keyboard.press('Control+s');
+    await waitForText(first, '.code .foot', 'Console (1)');
+    await openPart(first, '2', 'kv.ts');
+    await clickButton(first, 'Stop');
+    await waitUntilIdle(first);
+    expect(await reportOf(first)).not.toContain('was stopped');
+    await openPart(first, '4A', 'rsm.ts');
+    expect(await reportOf(first)).toContain('was stopped');
+  });
+
+  // The sample is the local storage of Chromium after a visit to the page of version 0.23.0.
+  test('work of version 0.23.0 opens whole, and a new score outlasts a shorter test', async () => {
+    const page = await visit('2');
+    await page.evaluate(`Object.assign(localStorage, ${JSON.stringify(saved)})`);
+    await page.goto(`${served.url}course/`);
+    expect(await page.getByLabel("Use Faultlab's code").isChecked()).toBe(true);
+    await page.getByRole('link', { name: /^Start, .*done in an earlier version/ }).waitFor();
+    await openPart(page, '2', 'kv.ts');
+    expect(await tabsOf(page)).toEqual(['kv.ts', 'lib/notes.ts']);
+    expect(await reportOf(page)).toMatch(/8 of 16 pass[^]*version of Faultlab[^]*page: 50 of/);
+    await clickButton(page, 'History');
+    await waitForText(page, '.versions', /lock fails Test[^]*First exercise passes/);
+    await clickButton(page, 'Close');
+    const progress = 'faultlab.course.progress';
+    expect(JSON.parse(await page.evaluate('JSON.stringify(localStorage)'))).toEqual({
+      ...saved,
+      [progress]: saved[progress].replace('"place":"4B"', '"place":"2"'),
+    });
+
+    await clickButton(page, 'Score');
+    await page.locator('.report .timeline').waitFor();
+    await waitUntilIdle(page);
+    const summary = (): Promise<string[]> => page.locator('.parts, .score').allInnerTexts();
+    const scored = await summary();
+    await page.reload();
+    await page.locator('.cm-content').press('Control+s');
+    await page.locator('.report .timeline').waitFor();
+    await waitUntilIdle(page);
+    await page.reload();
+    expect([scored.length, await summary()]).toEqual([2, scored]);
+
+    const headline = await page.locator('.card.bad h2').innerText();
+    expect(headline).toMatch(/^\S+ fails seed \d+$/);
+    await clickButton(page, 'Explain this failure');
+    await waitForText(page, '.report .reason', 'ErrVersion');
+    expect(await page.locator('.card.bad h2').innerText()).toBe(headline);
+  });
+
+  test('a solved first exercise outlasts a stopped test, an undo and an export', async () => {
     const first = await visit('first-exercise');
     await replaceCode(first, readFileSync(packageFile('examples/deposits.ts'), 'utf8'));
     await first.keyboard.press('Control+s');
     await waitForText(first, '.report', 'The bank passes');
-    await waitForText(first, '.result .foot', 'No test is running');
-    const second = await openTab(first.context(), 'first-exercise');
-    await second.keyboard.press('Control+s');
-    await waitForText(second, '.result .foot', 'Running deposits/');
-    await clickButton(second, 'Stop');
-    await second.reload();
-
-    expect(await second.locator('.report').innerText()).toContain('The bank passes');
-  });
-
-  test("two tabs both store their choice of Faultlab's code", async () => {
-    const lab4 = await visit('4A');
-    const lab5 = await openTab(lab4.context(), '5A');
-    const label = "Use Faultlab's code for the earlier labs";
-    await lab4.getByLabel(label).check();
-    await lab5.getByLabel(label).check();
-    await lab4.reload();
-
-    expect(await lab4.getByLabel(label).isChecked()).toBe(true);
-  });
-
-  test('a solved first exercise is solved after an export and an import', async () => {
-    const first = await visit('first-exercise');
-    await replaceCode(first, readFileSync(packageFile('examples/deposits.ts'), 'utf8'));
+    await first.keyboard.press('Space');
+    await first.keyboard.press('Control+s');
+    await waitForText(first, '.result .foot', 'Running deposits/search');
+    await clickButton(first, 'Stop');
+    await first.locator('.cm-content').press('Control+z');
+    await waitForText(first, '.report', 'The bank passes');
+    await first.reload();
+    expect(await reportOf(first)).toContain('The bank passes');
     const zip = await downloadFile(first, 'Export', served.folder);
 
     const second = await visit('first-exercise');
@@ -288,7 +360,7 @@ describePages('the work in the page of the labs', (pages) => {
     await expect.poll(() => page.evaluate(isActive)).toBe(true);
   });
 
-  test('the work opens after its server has stopped, also without the final slash', async () => {
+  test('the work opens if its server fails or stops, also without the final slash', async () => {
     const server = await serveSite(served.folder);
     onTestFinished(() => server.close());
     const profile = await blank.context().browser()!.newContext();
@@ -299,8 +371,11 @@ describePages('the work in the page of the labs', (pages) => {
     const isReady = `navigator.serviceWorker.getRegistrations().then((all) =>
       all.filter(({ active }) => active?.state === 'activated').length)`;
     await expect.poll(() => page.evaluate(isReady)).toBe(2);
-    server.close();
+    server.failWith(503);
+    await page.reload();
+    expect(await page.locator('body').innerText()).toContain('// mine');
 
+    server.close();
     await page.reload();
     expect(await page.locator('.cm-content').innerText()).toBe('// mine');
     await page.goto(`${server.url}course#3A`);

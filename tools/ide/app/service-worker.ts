@@ -53,9 +53,11 @@ async function respond(request: Request): Promise<Response> {
   // The names of all other files contain their hash, so a copy is never outdated.
   // A server may send `Vary: Origin`, and only the page's requests for modules have that header.
   if (!isPage) return (await caches.match(request, { ignoreVary: true })) ?? (await fetch(request));
-  const copy = (): Promise<Response | undefined> =>
-    caches.match('index.html', { cacheName: PREFIX + BUILD, ignoreVary: true });
-  return await fetch(request).catch(async () => (await copy()) ?? Response.error());
+  const response = await fetch(request).catch(() => Response.error());
+  // A server that reports its own failure is as unavailable as one that cannot be reached.
+  if (response.type !== 'error' && response.status < 500) return response;
+  const copy = await caches.match('index.html', { cacheName: PREFIX + BUILD, ignoreVary: true });
+  return copy ?? response;
 }
 
 addEventListener('fetch', (event) => {

@@ -25,7 +25,7 @@ export async function serveCourse(): Promise<ServedCourse> {
     served.close();
     rmSync(folder, { recursive: true });
   };
-  return { url: served.url, folder, close };
+  return { ...served, folder, close };
 }
 
 /** Returns the example solution of a lab. */

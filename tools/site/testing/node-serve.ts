@@ -15,12 +15,16 @@ const TYPES: Readonly<Record<string, string>> = {
 export interface ServedSite {
   /** The address of the site's root, with a final slash. */
   readonly url: string;
+  /** Replies to all further requests with an error, such as 503. */
+  failWith(status: number): void;
   close(): void;
 }
 
 /** Serves the files of a folder on the loopback interface. */
 export async function serveSite(site: string): Promise<ServedSite> {
+  let error: number | undefined;
   const server = createServer(({ url = '' }, response) => {
+    if (error !== undefined) return void response.writeHead(error).end('The server has failed.');
     const file = path.join(
       site,
       new URL(url, 'http://localhost').pathname.replace(/\/$/, '/index.html'),
@@ -36,6 +40,7 @@ export async function serveSite(site: string): Promise<ServedSite> {
   const { port } = server.address() as AddressInfo;
   return {
     url: `http://127.0.0.1:${port}/`,
+    failWith: (status) => void (error = status),
     close: () => server.close().closeAllConnections(),
   };
 }

@@ -1,7 +1,8 @@
 /** Tests the first exercise. Its tests add faults step by step, so that a failure has few. */
 import { isAsExpected } from '../../../../framework/definitions/judge/result.ts';
+import type { TestState } from '../../../grade/course-progress.ts';
 import { EXERCISE, EXERCISE_TESTS } from '../../page-data.ts';
-import type { ObstacleReport, TestState, UnitReport } from '../reports.ts';
+import type { ObstacleReport, UnitReport } from '../reports.ts';
 import type { UnitGrader } from './lab-grader.ts';
 import { errorReport, runReport } from './run-report.ts';
 import { isAboutCode, type Solution } from './solution.ts';
@@ -12,7 +13,7 @@ export class ExerciseGrader implements UnitGrader {
 
   async load(): Promise<void> {
     this.obstacle = undefined;
-    this.tests = {};
+    this.tests = Object.fromEntries(EXERCISE_TESTS.map(({ name }) => [name, { kind: 'untested' }]));
   }
 
   async run(solution: Solution, onChange: (status: string) => void): Promise<void> {
@@ -36,12 +37,6 @@ export class ExerciseGrader implements UnitGrader {
   }
 
   report(): UnitReport {
-    const { obstacle, tests } = this;
-    const passed = Object.values(tests).filter(({ kind }) => kind === 'passed').length;
-    const count = EXERCISE_TESTS.length;
-    const state = passed === count ? 'done' : passed > 0 ? 'passing' : 'untested';
-    const part = { passed, tests: count, isSampled: false };
-    const parts = { [EXERCISE]: { ...part, state: obstacle ? 'failing' : state } } as const;
-    return { parts, tests, obstacle };
+    return { tests: this.tests, obstacle: this.obstacle };
   }
 }

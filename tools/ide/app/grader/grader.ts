@@ -23,8 +23,14 @@ let player: RunnerPool;
 let rounds: Rounds;
 let singleRun = new AbortController();
 
-function solutionOf(files: Files, signal = new AbortController().signal, pool = testers): Solution {
-  return new Solution(files, bundler, pool, signal, (unfinished) => emit({ unfinished }));
+/** @param unit the ID of the unit to which the news of unfinished runs belongs */
+function solutionOf(
+  files: Files,
+  signal = new AbortController().signal,
+  unit?: string,
+  pool = testers,
+): Solution {
+  return new Solution(files, bundler, pool, signal, (unfinished) => emit({ unit, unfinished }));
 }
 
 const methods = {
@@ -56,7 +62,7 @@ const methods = {
     singleRun.abort();
     singleRun = new AbortController();
     emit({ unfinished: undefined });
-    const solution = solutionOf(inputs.files, singleRun.signal);
+    const solution = solutionOf(inputs.files, singleRun.signal, inputs.unit);
     try {
       const { result, plan } = await solution.runOnce(inputs);
       const details = await solution.explain({ ...inputs, plan }, result);
@@ -79,7 +85,7 @@ const methods = {
 
   /** Handles a request of the cluster view. */
   async play(files: Files, reference: readonly string[], call: LocalRequest): Promise<WorkerReply> {
-    const solution = solutionOf(files, undefined, player);
+    const solution = solutionOf(files, undefined, undefined, player);
     const pack = packs.find(({ name }) => name === call.system);
     const { spec } = call.request as { spec?: { scenario: string } };
     try {

@@ -3,10 +3,12 @@ import { parseSeedRange } from '../../../../framework/definitions/define/seed-ra
 import { countUnearned } from '../../../grade/coverage.ts';
 import {
   CourseProgress,
+  expectsFailure,
+  passOf,
   type BlockedStep,
-  type PartProgress,
+  type CourseStep,
   type PassedVersions,
-  type StepResult,
+  type TestState,
 } from '../../../grade/course-progress.ts';
 import { courseSteps, runSteps } from '../../../grade/course-steps.ts';
 import type { GradedTest } from '../../../grade/grading.ts';
@@ -17,8 +19,9 @@ import type { Outcome } from '../../../grade/outcome.ts';
 import { planTests, type TestPlan } from '../../../grade/plan.ts';
 import { authorshipText, unearnedTexts } from '../../../grade/report/authorship.ts';
 import { toDoText } from '../../../grade/report/to-do.ts';
-import { packs, testsOf } from '../../packs.ts';
-import type { LabScore, ObstacleReport, TestState, UnitReport } from '../reports.ts';
+import { packs } from '../../packs.ts';
+import type { LabScore, ObstacleReport, UnitReport } from '../reports.ts';
+import { strongerState } from '../verdicts.ts';
 import { scoreLab } from './lab-score.ts';
 import { errorReport, placeNamedIn, runReport } from './run-report.ts';
 import { isAboutCode, optionsOf, type Solution } from './solution.ts';
@@ -38,18 +41,16 @@ export interface UnitGrader {
 
 export class LabGrader implements UnitGrader {
   private readonly unit: string;
-  private readonly parts: readonly string[];
   private readonly progress: CourseProgress;
   private reference: readonly string[] = [];
   private loadError: string | undefined;
   private plan: TestPlan | undefined;
-  /** The last score, and the versions of the tests for which it holds. */
-  private scored: { version: string; score: LabScore; outcomes: readonly Outcome[] } | undefined;
+  /** The last scoring, and the versions of the tests for which it holds. It may be unfinished. */
+  private scored: { version: string; outcomes: Map<string, Outcome>; score?: LabScore } | undefined;
 
   /** @param unit a lab such as `3`, or a part such as `0A` */
   constructor(unit: string, passed: PassedVersions) {
     this.unit = unit;
-    this.parts = [...new Set(testsOf(unit).map(({ part }) => part))];
     this.progress = new CourseProgress(passed);
   }
 
@@ -91,30 +92,31 @@ export class LabGrader implements UnitGrader {
 
   async score(solution: Solution, onChange: (status: string) => void): Promise<void> {
     const { plan, progress, reference } = this;
-    if (plan === undefined || this.scored !== undefined) return;
+    if (plan === undefined || this.scored?.score !== undefined) return;
     if (Number.parseInt(this.unit) === OPTIONAL_LAB) return;
     const passed = progress.steps
       .filter((step) => progress.resultOf(step)?.kind === 'passed')
       .map(({ test }) => test);
     const lab = { plan, range, reference, passed, isSupported };
-    this.scored = { version: this.version(), ...(await scoreLab(solution, lab, onChange)) };
+    this.scored ??= { version: this.version(), outcomes: new Map() };
+    const { scored } = this;
+    scored.score = await scoreLab(solution, lab, onChange, (outcome) =>
+      scored.outcomes.set(outcome.test.name, outcome),
+    );
   }
 
   report(): UnitReport {
     const { progress, plan } = this;
     const passed = progress.passedVersions();
-    if (plan === undefined) return { parts: {}, passed, obstacle: errorReport(this.loadError!) };
+    if (plan === undefined) return { passed, obstacle: errorReport(this.loadError!) };
     const [current, fixed] = [progress.current(), progress.fixed()];
     const isAllOwn = plan.authorship.every(({ author }) => author === 'user');
-    const tests = [
-      ...(this.scored?.outcomes ?? []).map((one) => [one.test.name, stateOfOutcome(one)] as const),
-      ...progress.steps
-        .map((step) => [step.test.name, stateOfStep(progress.resultOf(step))] as const)
-        // The score has run more seeds of a test that has only been sampled.
-        .filter(([, state]) => state?.kind !== 'sampled' || this.scored === undefined),
-    ].flatMap(([name, state]) => (state === undefined ? [] : [[name, state] as const]));
+    const tests = progress.steps.map((step) => {
+      const { name } = step.test;
+      const scored = stateOfOutcome(step, this.scored?.outcomes.get(name));
+      return [name, strongerState(scored, progress.stateOf(step))] as const;
+    });
     return {
-      parts: Object.fromEntries(this.parts.map((name) => [name, this.progressIn(name)])),
       tests: Object.fromEntries(tests),
       passed,
       currentPart: current?.test.part,
@@ -127,14 +129,6 @@ export class LabGrader implements UnitGrader {
         ...progress.unchecked().map((text) => `Not checked: ${text}`),
       ],
     };
-  }
-
-  /** Testing stops at the first failure, but a score has run the remaining tests too. */
-  private progressIn(part: string): PartProgress {
-    const tested = this.progress.progressIn(part);
-    const outcomes = this.scored?.outcomes.filter(({ test }) => test.part === part) ?? [];
-    const passed = outcomes.filter((one) => stateOfOutcome(one)?.kind === 'passed').length;
-    return tested.state === 'failing' && this.scored !== undefined ? { ...tested, passed } : tested;
   }
 
   private version(): string {
@@ -156,20 +150,14 @@ function obstacleOf(step: BlockedStep): ObstacleReport {
   return { kind: 'unwritten', run, part: obstacle.part, text, place: placeNamedIn(text) };
 }
 
-function stateOfStep(step: StepResult | undefined): TestState | undefined {
-  if (step === undefined) return undefined;
-  if (step.kind === 'error') return { kind: 'undecided' };
-  if (!('result' in step)) return { kind: step.kind };
-  const { verdict, seed } = step.result;
-  return { kind: verdict === 'unknown' ? 'undecided' : step.kind, seed };
-}
-
-function stateOfOutcome(outcome: Outcome): TestState | undefined {
-  if (outcome.kind !== 'ran') return undefined;
+function stateOfOutcome(step: CourseStep, outcome: Outcome | undefined): TestState | undefined {
+  if (outcome?.kind !== 'ran') return undefined;
   const { verdict, failures } = outcome.stricter ?? outcome.tally;
   const [failure] = failures;
-  if (verdict === 'pass') return { kind: 'passed' };
+  if (verdict === 'pass') return passOf(step);
   if (failure === undefined || verdict === 'unknown')
     return { kind: 'undecided', seed: failure?.seed };
-  return { kind: failure.unwrittenPart ? 'unwritten' : 'failed', seed: failure.seed };
+  const { seed, unwrittenPart: needs = expectsFailure(step) ? step.test.part : undefined } =
+    failure;
+  return needs === undefined ? { kind: 'failed', seed } : { kind: 'unwritten', seed, needs };
 }

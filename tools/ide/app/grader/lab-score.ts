@@ -20,11 +20,13 @@ export interface ScoredLab {
   readonly isSupported: (test: GradedTest) => boolean;
 }
 
+/** @param onOutcome receives the outcome of each test that has run, when it ends */
 export async function scoreLab(
   solution: Solution,
   { plan: { tests, missing }, range, reference, passed, isSupported }: ScoredLab,
   onStatus: (status: string) => void,
-): Promise<{ score: LabScore; outcomes: Outcome[] }> {
+  onOutcome: (outcome: Outcome) => void,
+): Promise<LabScore> {
   const results = new GradeRunner(packs).run([solution], {
     tasks: tests.filter((test) => !passed.includes(test)).map((test) => ({ test })),
     start({ test }) {
@@ -35,7 +37,10 @@ export async function scoreLab(
     isAboutCode,
   });
   const attempts = new Map<GradedTest, Attempt>();
-  for await (const { task, attempt } of results) attempts.set(task.test, attempt);
+  for await (const { task, attempt } of results) {
+    attempts.set(task.test, attempt);
+    if ('outcome' in attempt && !solution.signal.aborted) onOutcome(attempt.outcome);
+  }
   solution.signal.throwIfAborted();
   const outcomes = tests.map((test) => {
     const seeds = weighted(range, test);
@@ -45,7 +50,7 @@ export async function scoreLab(
   for (const test of missing) outcomes.push({ kind: 'noCode', test, seeds: 0 });
   const grade = gradeFor(outcomes);
   const best = outcomes.map((one) => (one.kind === 'unsupported' ? passOf(one.test, 1) : one));
-  const score = {
+  return {
     score: grade.score,
     counted: grade.counted,
     tests: grade.tests,
@@ -54,7 +59,6 @@ export async function scoreLab(
     notRun: outcomes.filter(({ kind }) => kind === 'unsupported').length,
     bestScore: gradeFor(best).score,
   };
-  return { score, outcomes };
 }
 
 function passOf(test: GradedTest, seeds: number): Outcome {

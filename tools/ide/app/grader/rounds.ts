@@ -7,7 +7,7 @@ import { LabGrader, type UnitGrader } from './lab-grader.ts';
 import { isAboutCode, type Solution } from './solution.ts';
 
 export class Rounds {
-  private readonly solutionOf: (files: Files, signal: AbortSignal) => Solution;
+  private readonly solutionOf: (files: Files, signal: AbortSignal, unit: string) => Solution;
   private readonly emit: (report: RoundReport) => void;
   private readonly passed: Readonly<Record<string, PassedVersions | undefined>>;
   private readonly graders = new Map<string, UnitGrader>([[EXERCISE, new ExerciseGrader()]]);
@@ -43,11 +43,11 @@ export class Rounds {
     { id, files, units, isScored }: RoundRequest,
     signal: AbortSignal,
   ): Promise<void> {
-    const solution = this.solutionOf(files, signal);
     const reports: Record<string, UnitReport> = {};
     const emit = (status: string | undefined): void =>
       this.emit({ id, units: { ...reports }, status });
     for (const { id: unit, reference } of units) {
+      const solution = this.solutionOf(files, signal, unit);
       if (!this.graders.has(unit))
         this.graders.set(unit, new LabGrader(unit, this.passed[unit] ?? {}));
       const grader = this.graders.get(unit)!;

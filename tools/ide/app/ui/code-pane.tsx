@@ -6,7 +6,7 @@ import { Console } from './console.tsx';
 import { Editor, isReadOnly } from './editor.ts';
 import type { Ide } from './ide.ts';
 import { moveInGroup, TEST_KEY } from './keyboard.ts';
-import { isFullLab, ownFilesOf, shownRunOf, visitsOf } from './state.ts';
+import { isFullLab, ownFilesOf, shownRunOf, unfinishedOf, visitsOf } from './state.ts';
 
 interface Props {
   readonly ide: Ide;
@@ -80,7 +80,9 @@ function Foot({ ide }: Props): VNode {
   );
   const { file, saveProblem, received, hasConsole } = state;
   const lines =
-    shownRunOf(state)?.report.details?.output?.total ?? state.unfinished?.lines.at(-1)?.number ?? 0;
+    shownRunOf(state)?.report.details?.output?.total ??
+    unfinishedOf(state)?.lines.at(-1)?.number ??
+    0;
   const saved = (saveProblem ?? received) === undefined ? 'Saved in this browser' : 'Not saved';
   const remove = (): void => {
     if (ide.replaceFiles({ [file]: undefined }, `deletion of ${file}`))

@@ -7,16 +7,17 @@ import { MAX_LIVE_LINES, type OutputLine, type UnfinishedOutput } from '../repor
 import type { Ide } from './ide.ts';
 import { MomentRow } from './run-card.tsx';
 import { Splitter } from './splitter.tsx';
-import { shownRunOf, type IdeState, type ShownRun } from './state.ts';
+import { shownRunOf, unfinishedOf, type IdeState, type ShownRun } from './state.ts';
 
 /** The console shows the last lines that match its filter, and at most this many. */
 const MAX_ROWS = 500;
 
 /** Returns the run to repeat for its output if the last test has left no failure to show. */
 function runForOutput(state: IdeState): { test: string; seed: string } | undefined {
-  const { results, unit, part, status, single, unfinished } = state;
+  const { results, unit, part, status, single } = state;
   const { code, report } = results[unit.id] ?? {};
-  if (code === undefined || (status ?? single ?? unfinished) !== undefined) return undefined;
+  if (code === undefined || (status ?? single ?? unfinishedOf(state)) !== undefined)
+    return undefined;
   const { obstacle } = report!;
   if (obstacle?.kind === 'unwritten')
     return { test: obstacle.run.test, seed: obstacle.run.result.seed };
@@ -37,7 +38,7 @@ export function Console({ ide }: { readonly ide: Ide }): VNode {
   );
   const [filter, setFilter] = useState('');
   const [run, wanted] = [shownRunOf(state), runForOutput(state)];
-  const unfinished = run?.report.details?.output === undefined ? state.unfinished : undefined;
+  const unfinished = run?.report.details?.output === undefined ? unfinishedOf(state) : undefined;
   const { details, result } = run?.report ?? {};
   const which = details?.shrunk ? 'in the shrunk run' : `with seed ${result?.seed}`;
   useEffect(() => void (wanted && ide.runs.runOne(wanted, false)), [wanted?.test, wanted?.seed]);

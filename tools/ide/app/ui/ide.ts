@@ -5,7 +5,8 @@ import { EXERCISE, type Assets, type Files, type PageData } from '../../page-dat
 import type { Place } from '../reports.ts';
 import type { TypesMethods } from '../types/types.ts';
 import type { Connection, Platform } from './platform.ts';
-import { SavedWork, type Progress } from './saved-work.ts';
+import { Results } from './results.ts';
+import { SavedWork } from './saved-work.ts';
 import type { IdeState } from './state.ts';
 import { TestRuns } from './test-runs.ts';
 
@@ -17,6 +18,7 @@ export class Ide {
   readonly platform: Platform;
   readonly store: Store<IdeState>;
   readonly work: SavedWork;
+  readonly results: Results;
   readonly runs: TestRuns;
   private readonly typesWorker: Connection<TypesMethods>;
   private typesStarted: Promise<void> | undefined;
@@ -30,12 +32,14 @@ export class Ide {
         this.showFiles({ [path]: text });
         this.store.set({ filesFromOtherTab: this.state.files });
       },
+      tested: (result) => this.results.follow(result),
+      configured: ({ onReference, layout }) => {
+        this.results.show({ onReference });
+        this.store.set({ layout });
+      },
       problem: (saveProblem) => this.store.set({ saveProblem }),
     });
-    const { labs, onReference, layout } = this.work.progress();
-    const results = Object.entries(labs).map(
-      ([id, { inputs, release, ...report }]) => [id, { inputs, release, report }] as const,
-    );
+    const { onReference, layout } = this.work.progress();
     const unit = data.units[0]!;
     this.store = new Store<IdeState>({
       unit,
@@ -45,7 +49,7 @@ export class Ide {
       filesFromOtherTab: undefined,
       file: unit.files[0]!,
       declarations: {},
-      results: Object.fromEntries(results),
+      results: {},
       single: undefined,
       unfinished: undefined,
       onReference,
@@ -63,6 +67,7 @@ export class Ide {
       saveProblem: undefined,
       received: undefined,
     });
+    this.results = new Results(data, this.store, this.work);
     this.showFiles(this.work.open());
     this.runs = new TestRuns(this);
     this.typesWorker = platform.connectTypes();
@@ -98,7 +103,6 @@ export class Ide {
         unit,
         file: unit.files[0]!,
         single: undefined,
-        unfinished: undefined,
         cluster: undefined,
         tab,
       });
@@ -148,18 +152,18 @@ export class Ide {
   }
 
   setOnReference(lab: number, isOn: boolean): void {
-    this.changeSetting('onReference', (labs) => [
-      ...labs.filter((one) => one !== lab),
-      ...(isOn ? [lab] : []),
-    ]);
+    const others = this.state.onReference.filter((one) => one !== lab);
+    const onReference = isOn ? [...others, lab] : others;
+    this.work.saveProgress({ onReference });
+    this.results.show({ onReference });
   }
 
   /** Sets the size of a pane in percent of the window. Undefined restores its default. */
   resize(pane: string, percent: number | undefined): void {
-    this.changeSetting('layout', (layout) => {
-      const { [pane]: _, ...others } = layout;
-      return percent === undefined ? others : { ...others, [pane]: percent };
-    });
+    const { [pane]: _, ...others } = this.state.layout;
+    const layout = percent === undefined ? others : { ...others, [pane]: percent };
+    this.work.saveProgress({ layout });
+    this.store.set({ layout });
   }
 
   /**
@@ -175,22 +179,14 @@ export class Ide {
     this.store.set({ notice });
   }
 
-  /** Changes the stored value and this tab's separately, because another tab may have stored it. */
-  private changeSetting<K extends 'layout' | 'onReference'>(
-    name: K,
-    change: (value: Progress[K]) => Progress[K],
-  ): void {
-    this.work.saveProgress({ [name]: change(this.work.progress()[name]) });
-    this.store.set({ [name]: change(this.state[name] as Progress[K]) });
-  }
-
   private showFiles(changes: Readonly<Record<string, string | undefined>>): void {
     const { file, unit, declarations } = this.state;
     const kept = Object.entries({ ...this.state.files, ...changes }).filter(
       (entry): entry is [string, string] => entry[1] !== undefined,
     );
     const files = { ...this.data.skeletons, ...Object.fromEntries(kept) };
-    this.store.set({ files, file: file in files || file in declarations ? file : unit.files[0]! });
+    const isKept = file in files || file in declarations;
+    this.results.show({ files, file: isKept ? file : unit.files[0]! });
   }
 
   private keepVersion(label: string, files: Files): boolean {

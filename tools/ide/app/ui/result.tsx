@@ -6,7 +6,7 @@ import type { Ide } from './ide.ts';
 import { lookOf } from './part-state.ts';
 import { PlaceLink, RunCard } from './run-card.tsx';
 import { ScoreCard } from './score-card.tsx';
-import { failureOf, isFullLab, isOutdated, outdatedPart } from './state.ts';
+import { failureOf, isFullLab, isOutdated, outdatedCode, unfinishedOf } from './state.ts';
 import { StoppedRun } from './stopped-run.tsx';
 
 interface Props {
@@ -32,7 +32,7 @@ export function Result({ ide }: Props): VNode {
   if (received?.isAllowed === false) return <Permission ide={ide} />;
   const { obstacle, fixed, score, notes = [] } = results[unit.id]?.report ?? {};
   const failure = failureOf(state);
-  const outdated = isOutdated(ide.data, state, unit) && outdatedPart(ide, unit);
+  const outdated = isOutdated(ide.data, state, unit) && outdatedCode(ide, unit);
   const unsupported = unit.parts.flatMap(({ tests }) => tests).filter((one) => one.isUnsupported);
   return (
     <>
@@ -40,7 +40,7 @@ export function Result({ ide }: Props): VNode {
       <div role="status">
         {outdated && (
           <p class="note">
-            This result is for an earlier version of {outdated}. Press <b>Test</b> again.
+            This result is for {outdated}. Press <b>Test</b> again.
           </p>
         )}
         <StoppedRun ide={ide} />
@@ -234,12 +234,15 @@ function Obstacle({ ide, obstacle }: Props & { readonly obstacle: ObstacleReport
 
 /** Says what happens, or what to do, if there is no obstacle to look at. */
 function Next({ ide }: Props): VNode | null {
-  const { unit, results, testedUnits, unfinished } = ide.state;
+  const { unit, results, testedUnits } = ide.state;
   const status = testedUnits.includes(unit.id) ? ide.state.status : undefined;
-  const { parts = {} } = results[unit.id]?.report ?? {};
+  const { parts = {}, tests = {} } = results[unit.id]?.report ?? {};
   const isDone = unit.parts.every(({ name }) => parts[name]?.state === 'done');
   if (isDone && !isOutdated(ide.data, ide.state, unit)) return <Done ide={ide} />;
-  if (status === undefined && unfinished?.lastSeen !== undefined) return null;
+  if (status === undefined && unfinishedOf(ide.state)?.lastSeen !== undefined) return null;
+  const failed = Object.entries(tests).find(([, { kind }]) => kind === 'failed');
+  if (status === undefined && failed)
+    return <StoredFailure ide={ide} test={failed[0]} seed={failed[1].seed!} />;
   return status === undefined ? (
     <div class="card next">
       <h2>Test your code</h2>
@@ -252,6 +255,27 @@ function Next({ ide }: Props): VNode | null {
     <div class="card next">
       <h2 class="busy">Testing your code</h2>
       <p aria-hidden>{status}</p>
+    </div>
+  );
+}
+
+/** Names a failed test whose run this tab does not have, because only verdicts are stored. */
+function StoredFailure({ ide, test, seed }: Props & { test: string; seed: string }): VNode {
+  const { data, state } = ide;
+  const info = state.unit.parts.flatMap(({ tests }) => tests).find(({ name }) => name === test);
+  return (
+    <div class="card bad">
+      <h2>
+        {test} fails <span class="dim">seed {seed}</span>
+      </h2>
+      {info && <p>{info.description}</p>}
+      {!isOutdated(data, state, state.unit) && (
+        <p class="actions">
+          <button type="button" onClick={() => void ide.runs.runOne({ test, seed })}>
+            Explain this failure
+          </button>
+        </p>
+      )}
     </div>
   );
 }

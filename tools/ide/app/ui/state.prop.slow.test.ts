@@ -31,13 +31,15 @@ const LINES = [
   ['raft.ts', "throw new NotImplemented('3B');"],
 ] as const;
 
+const testsIn = (part: string) => testsOf(part).map(({ name }) => ({ name, description: '' }));
+
 const data: PageData = {
   handouts: {},
   skeletons: { 'kv.ts': 'fail kv/unreliable-net', 'raft.ts': 'fail raft/rpc-bytes' },
   units: UNITS.map(({ id, file, parts, layers }): Unit => ({
     ...{ id, lab: Number(id), title: id, handout: id, system: id },
     ...{ files: [file], buildsOn: [], lowerFiles: [], layers },
-    parts: parts.map((name) => ({ name, title: name, anchor: '', tests: [] })),
+    parts: parts.map((name) => ({ name, title: name, anchor: '', tests: testsIn(name) })),
   })),
 };
 
@@ -87,6 +89,7 @@ function newPage(items: Map<string, string>): Ide {
   const storage = {
     getItem: (key: string) => items.get(key) ?? null,
     setItem: (key: string, value: string) => items.set(key, value),
+    removeItem: (key: string) => items.delete(key),
   };
   const platform = {
     storage: () => Object.assign(Object.fromEntries(items), storage),
@@ -115,7 +118,7 @@ function expectTruthful({ state }: Ide): void {
     for (const { name, scenario, part } of testsOfUnit.get(unit.id)!) {
       const failing = stubs.some((stub) => stub.part === part) ? 'unwritten' : 'failed';
       const kinds = bugIn(state.files, scenario) ? [failing] : ['sampled', 'passed'];
-      if (name in tests) expect(kinds).toContain(tests[name]!.kind);
+      if (name in tests) expect([...kinds, 'untested']).toContain(tests[name]!.kind);
     }
     if (obstacle === undefined || obstacle.kind === 'error') continue;
     expect(obstacle.run.place).toEqual(bugIn(state.files, obstacle.run.result.scenario));
@@ -124,6 +127,23 @@ function expectTruthful({ state }: Ide): void {
   const failure = failureOf(state);
   for (const { frame } of visitsOf(state))
     expect(frame).toEqual(bugIn(failure!.inputs.files, failure!.report.result.scenario));
+}
+
+/**
+ * Checks that the page shows every verdict that it has ever shown for the current files.
+ * @param seen the verdict of each pair of a test and a version of its file
+ */
+function expectNothingLost({ state }: Ide, seen: Map<string, string>): void {
+  for (const unit of data.units) {
+    const tests = isOutdated(data, state, unit) ? {} : state.results[unit.id]?.report.tests;
+    for (const { name } of testsOfUnit.get(unit.id)!) {
+      const key = `${name} ${state.files[unit.files[0]!]}`;
+      const [before, now] = [seen.get(key), tests?.[name]?.kind ?? 'untested'];
+      if (before !== undefined)
+        expect(before === 'sampled' ? [before, 'passed'] : [before]).toContain(now);
+      if (now !== 'untested') seen.set(key, now);
+    }
+  }
 }
 
 const testsOfUnit = new Map(UNITS.map(({ id }) => [id, testsOf(id)]));
@@ -137,9 +157,10 @@ const action = fc.oneof(
     arbitrary: fc.record({ test: fc.constantFrom('to the end', 'to the end', 'briefly') }),
   },
   fc.record({ event: fc.constantFrom('stop', 'reload') }),
+  fc.record({ undo: fc.constant(true) }),
 );
 
-test('every result that the page shows as current is true of the current files', async () => {
+test('the page shows all results of the current files, and no others as current', async () => {
   expect(packs.flatMap(({ scenarios }) => scenarios.map(({ name }) => `fail ${name}`))).toEqual(
     expect.arrayContaining([
       ...Object.values(data.skeletons),
@@ -153,7 +174,9 @@ test('every result that the page shows as current is true of the current files',
     fc.array(action, { minLength: 6, maxLength: 14 }),
     async (actions) => {
       const items = new Map<string, string>();
+      const seen = new Map<string, string>();
       let ide = newPage(items);
+      let undone = ide.state.files;
       for (const one of actions) {
         const { files } = ide.state;
         if ('toggle' in one) {
@@ -161,6 +184,8 @@ test('every result that the page shows as current is true of the current files',
           const text = files[path]!;
           ide.edit(path, text.includes(line) ? text.replace(`\n${line}`, '') : `${text}\n${line}`);
         } else if ('comment' in one) ide.edit(one.comment, `//\n${files[one.comment]}`);
+        else if ('undo' in one)
+          for (const [path, text] of Object.entries(undone)) ide.edit(path, text);
         else if ('open' in one) ide.openAddress(`#${one.open}`);
         else if ('event' in one) {
           ide.runs.stop();
@@ -172,7 +197,9 @@ test('every result that the page shows as current is true of the current files',
           expect(ide.state.results[ide.state.unit.id]!.report.obstacle).toBeDefined();
           explained += visitsOf(ide.state).length;
         }
+        if ('toggle' in one || 'comment' in one) undone = files;
         expectTruthful(ide);
+        expectNothingLost(ide, seen);
       }
       ide.runs.stop();
     },

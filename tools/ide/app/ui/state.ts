@@ -19,16 +19,15 @@ import type {
   UnitReport,
 } from '../reports.ts';
 import type { TypeProblem } from '../types/types.ts';
+import { hasVerdict, type Verdicts } from '../verdicts.ts';
+import type { SavedResult } from './saved-work.ts';
 
 export type Pane = 'handout' | 'code' | 'result';
 
-export interface UnitResult {
-  readonly report: UnitReport;
-  /** The {@link hashOfInputs} of the test. Undefined if version 0.7.0 has stored the result. */
-  readonly inputs: number | undefined;
-  /** The {@link hashOfRelease} of the test. Undefined if a version before 0.21.0 has stored it. */
-  readonly release: number | undefined;
-  /** The tested code. Undefined for a result of an earlier visit, which names no lines. */
+/** The verdicts of one version of a unit's code, and the findings of this tab's last test of it. */
+export interface UnitResult extends SavedResult {
+  readonly report: UnitReport & Verdicts;
+  /** The tested code. Undefined for a result of another tab or visit, which names no lines. */
   readonly code?: Pick<RunInputs, 'files' | 'reference'>;
   readonly typeErrors?: readonly TypeProblem[] | undefined;
 }
@@ -44,6 +43,14 @@ export interface SingleRun {
   readonly inputs: RunInputs;
   /** The report, or the reason why there is none. Undefined while the run is in progress. */
   readonly outcome?: RunReport | string;
+}
+
+/** The last news of a run that is in progress or was stopped, with the code that it describes. */
+interface UnfinishedRun {
+  readonly unit: string | undefined;
+  /** Undefined for a run of an earlier visit. */
+  readonly files: Files | undefined;
+  readonly output: UnfinishedOutput;
 }
 
 /** A statement that the student has reached, and the question that led there. */
@@ -74,10 +81,10 @@ export interface IdeState {
   readonly file: string;
   /** The declarations that "go to definition" has opened. Their paths start with a slash. */
   readonly declarations: Files;
-  /** The result of each unit's last test, by the unit's ID. */
+  /** The result that each unit shows, by the unit's ID. `Results` chooses it. */
   readonly results: Readonly<Record<string, UnitResult>>;
   readonly single: SingleRun | undefined;
-  readonly unfinished: UnfinishedOutput | undefined;
+  readonly unfinished: UnfinishedRun | undefined;
   readonly onReference: readonly number[];
   /** Describes the round of tests in progress. Undefined if none is. */
   readonly status: string | undefined;
@@ -164,6 +171,7 @@ export function inputsOf(data: PageData, unit: Unit, files: Files): Files {
   return Object.fromEntries([...paths].toSorted().map((path) => [path, files[path]!]));
 }
 
+/** Hashes all that decides a unit's results: Faultlab's version, the options and the code. */
 export function hashOfInputs(data: PageData, state: IdeState, unit: Unit): number {
   const inputs = [VERSION, referenceOf(state, unit), inputsOf(data, unit, state.files)];
   return fnv1a(JSON.stringify(inputs));
@@ -178,17 +186,22 @@ export function hashOfRelease(data: PageData, unit: Unit): number {
 export function isOutdated(data: PageData, state: IdeState, unit: Unit): boolean {
   const result = state.results[unit.id];
   if (result === undefined) return false;
-  const { obstacle, parts } = result.report;
-  const isEmpty = !obstacle && Object.values(parts).every((part) => part.state === 'untested');
+  const isEmpty = !result.report.obstacle && !hasVerdict(result.report);
   return !isEmpty && result.inputs !== hashOfInputs(data, state, unit);
 }
 
-/** Names what has changed since an outdated result: Faultlab, or only the student's code. */
-export function outdatedPart(
+/** Names the code that an outdated result describes. */
+export function outdatedCode(
   { data, state }: { readonly data: PageData; readonly state: IdeState },
   unit: Unit,
 ): string {
-  return state.results[unit.id]!.release === hashOfRelease(data, unit) ? 'your code' : 'Faultlab';
+  const { inputs, release } = state.results[unit.id]!;
+  if (release !== hashOfRelease(data, unit)) return 'an earlier version of Faultlab';
+  const isOn = referenceOf(state, unit).length > 0;
+  const withOtherOption = { ...state, onReference: isOn ? [] : [unit.lab!] };
+  return inputs === hashOfInputs(data, withOtherOption, unit)
+    ? `a test with ${isOn ? 'your' : "Faultlab's"} code for the earlier labs`
+    : 'an earlier version of your code';
 }
 
 /** Returns the failure at which the open unit's tests have stopped. */
@@ -207,6 +220,14 @@ export function shownRunOf(state: IdeState): ShownRun | undefined {
   const { inputs, outcome } = state.single;
   if (typeof outcome !== 'object') return undefined;
   return { inputs: { ...inputs, plan: outcome.details?.plan }, report: outcome };
+}
+
+/** Returns the news of an unfinished run, unless the page shows another unit or other code. */
+export function unfinishedOf(state: IdeState): UnfinishedOutput | undefined {
+  const { unfinished, unit, single, results } = state;
+  const code = single?.inputs ?? results[unit.id]?.code;
+  const isShown = unfinished?.unit === unit.id && unfinished.files === code?.files;
+  return isShown ? unfinished.output : undefined;
 }
 
 /** Returns the run that a card describes, which is the shrunk one if there is one. */

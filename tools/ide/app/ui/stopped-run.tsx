@@ -4,15 +4,17 @@ import { timeText } from '../../../../framework/explain/timeline/fact.ts';
 import { useStore } from '../../../viewer/app/hooks.ts';
 import type { Ide } from './ide.ts';
 import { QuotedPlace } from './run-card.tsx';
+import { unfinishedOf } from './state.ts';
 
 export function StoppedRun({ ide }: { readonly ide: Ide }): VNode | null {
   const state = useStore(ide.store, 'unfinished', 'status', 'single');
-  const { unfinished, status, single, results, unit } = state;
+  const { status, single } = state;
+  const unfinished = unfinishedOf(state);
   const isRunning = status !== undefined || (single !== undefined && single.outcome === undefined);
   if (unfinished?.lastSeen === undefined || isRunning) return null;
   const { at, node, timeUs } = unfinished.lastSeen;
   // After the browser has ended the tab, only the history has the tested files.
-  const { files } = single?.inputs ?? results[unit.id]?.code ?? ide.work.history()[0] ?? state;
+  const files = state.unfinished!.files ?? (ide.work.history()[0] ?? state).files;
   return (
     <div class="card odd">
       <h2>

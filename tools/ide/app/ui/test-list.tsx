@@ -1,12 +1,12 @@
 /** Lists the tests of the open part, and shows the single run that the student has asked for. */
 import type { VNode } from 'preact';
+import type { TestState } from '../../../grade/course-progress.ts';
 import { useStore } from '../../../viewer/app/hooks.ts';
 import type { TestInfo } from '../../page-data.ts';
-import type { TestState } from '../reports.ts';
 import type { Ide } from './ide.ts';
 import type { PartLook } from './part-state.ts';
 import { RunCard } from './run-card.tsx';
-import { isOutdated, outdatedPart, shownRunOf } from './state.ts';
+import { isOutdated, outdatedCode, shownRunOf } from './state.ts';
 import { StoppedRun } from './stopped-run.tsx';
 
 interface Props {
@@ -27,6 +27,7 @@ function lookOf({ isUnsupported }: TestInfo, state: TestState | undefined): Part
       return { tone: 'odd', mark: '?', text: 'has no verdict' };
     case 'unwritten':
       return { tone: 'none', mark: '○', text: 'needs code that is not written yet' };
+    case 'untested':
     case undefined:
       return { tone: 'none', mark: '○', text: 'not run' };
   }
@@ -44,7 +45,7 @@ export function TestList({ ide }: Props): VNode {
         {unit.lab === undefined ? 'the first exercise' : title}
       </h2>
       {isOutdated(ide.data, state, unit) && (
-        <p class="note">These results are for an earlier version of {outdatedPart(ide, unit)}.</p>
+        <p class="note">These results are for {outdatedCode(ide, unit)}.</p>
       )}
       <ul class="tests">
         {tests.map((test) => {

@@ -8,9 +8,17 @@ import {
   type Unit,
 } from '../../page-data.ts';
 import type { GraderMethods } from '../grader/grader.ts';
-import type { Moment, Place, RoundReport, RunInputs, ShownValue } from '../reports.ts';
+import type {
+  Moment,
+  Place,
+  RoundReport,
+  RunInputs,
+  ShownValue,
+  UnfinishedEvent,
+} from '../reports.ts';
 import type { TypesMethods } from '../types/types.ts';
 import type { Connection, Platform } from './platform.ts';
+import type { Results } from './results.ts';
 import type { SavedWork, Version } from './saved-work.ts';
 import {
   describedRun,
@@ -41,6 +49,7 @@ interface RunsHost {
   readonly store: Store<IdeState>;
   readonly state: IdeState;
   readonly work: SavedWork;
+  readonly results: Results;
   types(): Promise<Connection<TypesMethods>>;
   openAddress(hash: string): void;
   showPlace(place: Place, files: Files): void;
@@ -58,18 +67,20 @@ export class TestRuns {
   private followedPart: string | undefined;
   /** The file that was open when the latest run started, or that its result has opened. */
   private fileOfRun: string | undefined;
+  /** The files with which the latest run started. */
+  private filesOfRun: Files | undefined;
 
   constructor(ide: RunsHost) {
     this.ide = ide;
     this.grader = ide.platform.connectGrader((event) =>
-      'unfinished' in event ? ide.store.set(event) : this.onReport(event),
+      'unfinished' in event ? this.onUnfinished(event) : this.onReport(event),
     );
   }
 
   /** Loads the workers. They run none of the student's code until they are asked to. */
   start(): Promise<void> {
-    const { labs } = this.ide.work.progress();
-    const passed = Object.entries(labs).map(([id, report]) => [id, report.passed] as const);
+    const { results } = this.ide.state;
+    const passed = Object.values(results).map(({ unit, report }) => [unit, report.passed] as const);
     return (this.started ??= this.grader.call(
       'start',
       this.ide.assets,
@@ -93,32 +104,30 @@ export class TestRuns {
     const { data, store, work, state } = this.ide;
     const { files, unit, tab } = state;
     this.fileOfRun = state.file;
+    this.filesOfRun = files;
+    const time = Date.now();
     const started = units.map((one) => {
       const code = { files, reference: referenceOf(state, one) };
-      return [
-        one.id,
-        { inputs: hashOfInputs(data, state, one), release: hashOfRelease(data, one), code },
-      ] as const;
+      const hashes = { inputs: hashOfInputs(data, state, one), release: hashOfRelease(data, one) };
+      return [one.id, { unit: one.id, ...hashes, time, code }] as const;
     });
     const { id } = (this.round = { id: this.round.id + 1, units: Object.fromEntries(started) });
     const [newest] = work.history();
     // Testing the same files again must not erase the results of the other units.
     const isSame = JSON.stringify(newest?.files) === JSON.stringify(files);
-    const version = { time: Date.now(), label: isSame ? newest!.label : TESTED, files };
+    const version = { time, label: isSame ? newest!.label : TESTED, files };
     if (!work.addVersion(version))
       this.ide.notify('The storage is full, so this version is not in the history.');
+    const own = this.round.units[unit.id]!;
+    this.ide.results.add({ ...own, report: {} });
     store.set({
-      results: {
-        ...state.results,
-        [unit.id]: { ...this.round.units[unit.id]!, report: { parts: {} } },
-      },
       single: undefined,
       status: 'Loading the simulator',
       testedUnits: units.map((one) => one.id),
       pane: 'result',
       tab: isScored && tab === 'tests' ? tab : 'result',
     });
-    void this.checkTypes(unit, files);
+    void this.checkTypes(unit, own);
     try {
       await this.start();
       if (id !== this.round.id) return;
@@ -149,6 +158,7 @@ export class TestRuns {
     const single = {
       inputs: { files, unit: unit.id, reference: referenceOf(state, unit), ...run },
     };
+    this.filesOfRun = single.inputs.files;
     store.set({ single, ...(isOpened && { tab: 'run', cluster: undefined, pane: 'result' }) });
     const outcome = await this.start()
       .then(() => this.grader.call('runOne', single.inputs))
@@ -210,63 +220,53 @@ export class TestRuns {
     return frame !== undefined;
   }
 
-  private async checkTypes(unit: Unit, files: Files): Promise<void> {
+  private async checkTypes(unit: Unit, started: Started[string]): Promise<void> {
+    const { files } = started.code!;
     const paths = ownFilesOf(this.ide.data, unit, files).filter((one) => one !== EXERCISE_SCENARIO);
     // The tests do not need types, so they go on if the language service does not load.
     const found = await this.ide
       .types()
       .then((types) => Promise.all(paths.map((path) => types.call('problems', files, path))))
       .catch(() => []);
-    const { results } = this.ide.state;
-    const result = results[unit.id]!;
-    if (result.code?.files !== files) return;
-    this.ide.store.set({
-      results: { ...results, [unit.id]: { ...result, typeErrors: found.flat() } },
-    });
+    const { results } = this.ide;
+    const result = results.find(started);
+    if (result?.code?.files === files) results.add({ ...result, typeErrors: found.flat() });
   }
 
   private labelVersion(version: Version, unit: Unit): void {
-    const { work, state } = this.ide;
-    const { obstacle, parts } = state.results[unit.id]!.report;
+    const { work, results } = this.ide;
+    const result = results.find(this.round.units[unit.id]!);
+    if (result === undefined) return;
+    const { obstacle, parts } = result.report;
     const isDone = Object.values(parts).every((part) => part.state === 'done');
     const labels = { error: 'has an error', unwritten: 'has work to do', failed: 'fails' };
     const test = obstacle?.kind === 'failed' ? ` ${obstacle.run.test}` : '';
-    const result = obstacle ? labels[obstacle.kind] + test : isDone ? 'passes' : 'was tested';
+    const verdict = obstacle ? labels[obstacle.kind] + test : isDone ? 'passes' : 'was tested';
     const title = unit.lab === 0 ? `Step ${unit.id}` : unit.title;
     const others = version.label
       .split('; ')
       .filter((one) => one !== TESTED && !one.startsWith(`${title} `));
     if (work.history()[0]?.time === version.time)
-      work.addVersion({ ...version, label: [...others, `${title} ${result}`].join('; ') });
+      work.addVersion({ ...version, label: [...others, `${title} ${verdict}`].join('; ') });
   }
 
   private onReport({ id, units, status }: RoundReport): void {
     if (id !== this.round.id) return;
-    const { store, work, state } = this.ide;
-    const results = Object.entries(units).map(([unit, report]) => {
-      const [started, before] = [this.round.units[unit]!, state.results[unit]];
-      const typeErrors = before?.code === started.code ? before?.typeErrors : undefined;
-      return [unit, { ...started, report, typeErrors }] as const;
-    });
+    const { store, results, state } = this.ide;
     const before = shownRunOf(state);
-    store.set({ results: { ...state.results, ...Object.fromEntries(results) }, status });
-    const [stored, isPartial] = [work.progress().labs, status !== undefined];
-    // Tests that may be stopped must not replace a whole result for the same code.
-    const isWhole = (unit: string, inputs: number | undefined): boolean =>
-      stored[unit]?.inputs === inputs && stored[unit]?.isPartial !== true;
-    const fresh = results.filter(([unit, { inputs }]) => !isPartial || !isWhole(unit, inputs));
-    const saved = fresh.map(([unit, { inputs, release, report }]) => {
-      const { parts, tests = {}, passed = {}, score, notes = [] } = report;
-      // The notes say whose code has earned the score.
-      const scored = score && { score, notes };
-      return [
-        unit,
-        { inputs: inputs!, release: release!, parts, tests, passed, isPartial, ...scored },
-      ] as const;
-    });
-    work.saveProgress({ labs: Object.fromEntries(saved) });
+    for (const [unit, report] of Object.entries(units)) {
+      const started = this.round.units[unit]!;
+      const known = results.find(started);
+      const typeErrors = known?.code === started.code ? known?.typeErrors : undefined;
+      results.add({ ...started, report, typeErrors });
+    }
+    store.set({ status });
     this.followPart(units[state.unit.id]?.currentPart);
     this.reveal(before);
+  }
+
+  private onUnfinished({ unit, unfinished: output }: UnfinishedEvent): void {
+    this.ide.store.set({ unfinished: output && { unit, files: this.filesOfRun, output } });
   }
 
   /** Opens the handout of a part when the tests first stop there. */

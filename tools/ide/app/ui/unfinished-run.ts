@@ -19,7 +19,7 @@ export async function reportUnfinishedRuns(ide: Ide): Promise<void> {
   let stored: string | undefined;
   let release: (() => void) | undefined;
   const set = (text: string | undefined): void => {
-    const output = text === undefined ? undefined : ide.state.unfinished;
+    const output = text === undefined ? undefined : ide.state.unfinished?.output;
     if (output !== storedOutput) work.write(OUTPUT_KEY, JSON.stringify((storedOutput = output)));
     if (text === stored) return;
     if (stored === undefined) {
@@ -38,8 +38,11 @@ export async function reportUnfinishedRuns(ide: Ide): Promise<void> {
   const { held = [] } = (await locks?.query()) ?? {};
   if (held.some(({ name }) => name === LOCK)) return;
   for (const key of [KEY, OUTPUT_KEY]) work.write(key, undefined);
-  if (lastOutput !== undefined)
-    store.set({ unfinished: JSON.parse(lastOutput) as UnfinishedOutput, hasConsole: true });
+  if (lastOutput !== undefined) {
+    const output = JSON.parse(lastOutput) as UnfinishedOutput;
+    const unfinished = { unit: ide.state.unit.id, files: undefined, output };
+    store.set({ unfinished, hasConsole: true });
+  }
   ide.notify(
     `Last time, this page ended unexpectedly while it showed “${last}”. A browser ends a tab ` +
       'that runs out of memory. If it happens again, look for an array, a string or a map that ' +
