@@ -130,5 +130,5 @@ test.each([
   const { result } = await runScenario(registry.scenario('shardkv/progress-join'), 1, options);
 
   expect(result.verdict).toBe(verdict);
-  expect(result.reason ?? '').toMatch(verdict === 'pass' ? /^$/ : /round of 22 keys/);
+  expect(result.reason ?? '').toMatch(verdict === 'pass' ? /^$/ : /rounds of 22 keys/);
 });

@@ -18,14 +18,22 @@ import { Fixture } from '../framework/loader/load/node-fixture.ts';
 
 const registry = new Registry(packs);
 
-async function run(scenario: string, bug: string, isTraced: boolean): Promise<JobReport> {
+async function run(
+  scenario: string,
+  bug: string,
+  isTraced: boolean,
+  seed = '1',
+): Promise<JobReport> {
   const fixture = await Fixture.open(registry, { scenario, bug, overrides: {} }, userModules);
-  return await fixture.run({ from: { seed: '1' }, isTraced });
+  return await fixture.run({ from: { seed }, isTraced });
 }
 
-/** Returns the timeline of a known bug's first seed, with single spaces between its words. */
-async function timelineOf(scenario: string, bug: string): Promise<string> {
-  const [traced, plain] = [await run(scenario, bug, true), await run(scenario, bug, false)];
+/** Returns the timeline of a known bug's run, with single spaces between its words. */
+async function timelineOf(scenario: string, bug: string, seed?: string): Promise<string> {
+  const [traced, plain] = [
+    await run(scenario, bug, true, seed),
+    await run(scenario, bug, false, seed),
+  ];
   expect(traced.result.verdict).toBe('violation');
   expect(traced.result.digest).toBe(plain.result.digest);
   expect(falseLines(traced)).toEqual([]);
@@ -51,11 +59,11 @@ test('lab 3 shows the delivery of an entry only if it fails the run', async () =
 });
 
 test('lab 4A follows a request from its call to its result, without Raft', async () => {
-  const text = await timelineOf('rsm/leader-partition', 'K1');
+  const text = await timelineOf('rsm/leader-partition', 'K1', '2');
 
-  expect(text).toMatch(/s0 submit \{op:dec\} is called: raft\.start returns \{index:3 /);
-  expect(text).toMatch(/s1 submit \{op:inc\} is called: raft\.start returns \{index:3 /);
-  expect(text).toMatch(/s0 applies \{op:inc\} at index 3.*s0 submit \{op:dec\} returns \{err:OK/);
+  expect(text).toMatch(/s2 submit \{op:dec\} is called: raft\.start returns \{index:3 /);
+  expect(text).toMatch(/s[01] submit \{op:inc\} is called: raft\.start returns \{index:3 /);
+  expect(text).toMatch(/s2 applies \{op:inc\} at index 3.*s2 submit \{op:dec\} returns \{err:OK/);
   expect(text).not.toContain('AppendEntries');
 });
 

@@ -50,6 +50,7 @@ export const stricter: readonly string[] = [
   'each inc request returns a different value',
   'a request returns the result of its own log entry',
   // Lab 5.
+  'a put of a new key succeeds',
   'each successful change gets its own configuration number',
   'every configuration was requested by a controller',
   'no change is lost',

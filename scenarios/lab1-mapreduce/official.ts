@@ -152,6 +152,9 @@ function official(test: OfficialTest): Scenario {
       cluster.checkNoEarlyExit();
       await check(cluster);
       if (read.lines !== undefined) checkScriptRead(t, cluster, test.scriptRead!, read.lines);
+      // These tests of 2026 take their counts from the output, so they fail without it.
+      else if (t.params.edition === 2026 && test.scriptRead?.lines !== undefined)
+        expectLines(t, cluster, test.scriptRead.lines);
     },
   });
 }
@@ -166,6 +169,14 @@ function checkScriptRead(t: Run, cluster: Cluster, read: ScriptRead, found: numb
     message:
       `the course's script reads the output as soon as ${after} has exited. At that moment, the ` +
       `output had ${found} lines, and the test needs ${lines}`,
+  }));
+}
+
+function expectLines(t: Run, cluster: Cluster, least: number): void {
+  const found = cluster.outputLines().length;
+  t.expect("the output exists when the course's script reads it", found >= least, () => ({
+    kind: 'the job ended with an incomplete output',
+    message: `the job has ended with ${found} lines of output, but the test needs ${least}`,
   }));
 }
 
@@ -191,7 +202,7 @@ async function waitForExits(
   if (edition < 2026) {
     const exits = hasCrashes ? cluster.untilExited() : t.clientsDone();
     await expectExit(edition < 2023 ? OLD_SCRIPT_LIMIT_MS : test.limitMs, exits);
-  } else if (direct === undefined || test.waitsForWorkers === true) {
+  } else if (test.waitsForWorkers === true || (direct === undefined && !hasCourseRules(t.params))) {
     await expectExit(GO_TEST_LIMIT_MS, t.clientsDone());
   } else {
     await expectExit(GO_TEST_LIMIT_MS, cluster.untilDone([]));
@@ -338,9 +349,9 @@ const tests: readonly OfficialTest[] = [
             message: `${changed.length} output files changed after the first node had exited`,
           }));
         } else cluster.checkNoEarlyExit(check);
-        // test-mr.sh only compares the output with itself.
-        if (t.params.edition < 2026 && hasCourseRules(t.params)) return;
-        await cluster.checkOutput(wordCount);
+        // The course's tests only compare the output with itself.
+        if (!hasCourseRules(t.params)) await cluster.checkOutput(wordCount);
+        else if (t.params.edition === 2026) expectLines(t, cluster, 1);
       },
     }),
   },

@@ -369,7 +369,7 @@ const lockCases: readonly BrokenCase<Partial<KvLayers>>[] = [
     layers: locks({ keyOf: () => 'lock' }),
     check: 'every client finishes',
     class: 'liveness',
-    says: /had not finished after 115000 ms/,
+    says: /had not finished after 120000 ms/,
   },
   ...['lock/one-client-reliable', 'lock/one-client-unreliable'].flatMap(
     (scenario): BrokenCase<Partial<KvLayers>>[] => [

@@ -23,6 +23,7 @@ export const hints: readonly Hint[] = labHints([
       'a clerk returns the result that the server sent',
       'a clerk returns a definite result only if its replies prove it',
       'each round adds one version',
+      'a put whose reply was lost returns ErrMaybe',
       'every append appears exactly once, and in order',
       "a get returns a value that contains the client's own last append",
     ],

@@ -35,11 +35,11 @@ const OTHER = 'other';
 /** How long a client holds the lock, in ms. */
 const HOLD_MS = 10;
 
-/**
- * The time by which all clients must have finished, in ms. It is slightly below the time limit of
- * the course's tests.
- */
-const LIMIT_MS = 115_000;
+/** The time by which all clients must have finished, in ms. It is the course's limit. */
+const LIMIT_MS = 120_000;
+
+/** A run may last longer than `LIMIT_MS`, so that its failure can name the waiting client. */
+const MAX_SIM_MS = LIMIT_MS + 1000;
 
 /**
  * Waits for all clients to finish, and fails the run if they take too long. If a client is waiting
@@ -89,6 +89,7 @@ function lockClients(test: string, name: string, clients: number, profile: strin
     }),
     layers: kvLayers,
     checks: [lockIsExclusive],
+    maxSimMs: MAX_SIM_MS,
     probes: [{ name: 'a lock was acquired', within: 1 }],
     plan: (_stream, params) => ({
       profile,
@@ -198,6 +199,7 @@ const nested = defineScenario({
   description: 'one client holds two nested locks, acquired in both orders',
   params: z.object({ edition: editionField, rules: rulesField }),
   layers: kvLayers,
+  maxSimMs: MAX_SIM_MS,
   checks: [lockIsExclusive],
   setup(t) {
     addServer(t);

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { Command } from '../../raft/index.ts';
 import type { Random, Problem } from '../../sim/index.ts';
 import { PREMISE } from '../../framework/definitions/define/stored-check-names.ts';
+import { hasCourseRules } from '../../framework/definitions/define/params.ts';
 import type { Also } from './extra-faults.ts';
 import type { Cluster } from './cluster.ts';
 import { valueText } from '../../framework/common/value-text.ts';
@@ -26,7 +27,8 @@ export class Official {
   /** The factor by which all time limits are multiplied. See {@link limitFactorField}. */
   readonly limitFactor: number;
   private readonly also: Also;
-  private nextStart = 0;
+  /** The server to which a command was offered last. */
+  private readonly turn = { server: 0 };
   private nextCommand = 0;
 
   /** @param also extra faults that are injected while the script runs. Defaults to none. */
@@ -174,8 +176,10 @@ export class Official {
     const { cluster } = this;
     const { t } = cluster;
     const deadline = t.now() + 10_000 * this.limitFactor;
+    // The course's tester offers each command to the servers in the same order.
+    const turn = hasCourseRules(t.params) ? { server: 0 } : this.turn;
     while (t.now() < deadline) {
-      const index = await this.startAnywhere(command);
+      const index = await this.startAnywhere(command, turn);
       if (index === undefined) {
         await t.sleep(50);
         continue;
@@ -225,12 +229,15 @@ export class Official {
   }
 
   /** Offers a command to each connected server until one accepts it, and returns its log index. */
-  private async startAnywhere(command: Command): Promise<number | undefined> {
+  private async startAnywhere(
+    command: Command,
+    turn: { server: number },
+  ): Promise<number | undefined> {
     const { cluster } = this;
     for (let tries = 0; tries < cluster.size; tries++) {
-      this.nextStart = (this.nextStart + 1) % cluster.size;
-      if (!cluster.isConnected(this.nextStart)) continue;
-      const started = await cluster.offer(this.nextStart, command);
+      turn.server = (turn.server + 1) % cluster.size;
+      if (!cluster.isConnected(turn.server)) continue;
+      const started = await cluster.offer(turn.server, command);
       if (started?.isLeader === true) return started.index;
     }
     return undefined;

@@ -241,7 +241,7 @@ async function startConcurrently(official: Official, cluster: Cluster): Promise<
   const started = (await startAll(cluster, { leader, commands })).filter((each) => {
     return each?.isLeader === true && each.term === first.term;
   }) as StartResult[];
-  if (started.length < commands.length && !(await isAllInTerm(cluster, first.term))) return false;
+  if (!(await isAllInTerm(cluster, first.term))) return false;
   const texts: string[] = [];
   for (const { index } of started) {
     const text = await official.wait(index, size, first.term);

@@ -69,6 +69,8 @@ interface ServiceOptions {
   readonly chosen: Chosen;
   /** True if a server may apply the same entry more than once. */
   readonly mayRepeat: boolean;
+  /** True if a snapshot may take the service back to an earlier index. Default: false. */
+  readonly mayRollBack?: boolean | undefined;
   /** True if Raft may persist data of its own around the service's snapshot. Default: false. */
   readonly mayWrapSnapshot?: boolean | undefined;
 }
@@ -83,18 +85,20 @@ export class Service {
   private readonly id: string;
   private readonly chosen: Chosen;
   private readonly mayRepeat: boolean;
+  private readonly mayRollBack: boolean;
 
   /** @param snapshot the snapshot that Raft has persisted, if any */
   constructor(
     t: Judge,
     id: string,
-    { chosen, mayRepeat, mayWrapSnapshot = false }: ServiceOptions,
+    { chosen, mayRepeat, mayRollBack = false, mayWrapSnapshot = false }: ServiceOptions,
     snapshot: string | undefined,
   ) {
     this.t = t;
     this.id = id;
     this.chosen = chosen;
     this.mayRepeat = mayRepeat;
+    this.mayRollBack = mayRollBack;
     if (snapshot === undefined) return;
     const unwrapped = mayWrapSnapshot ? SNAPSHOT.exec(snapshot)?.[0] : undefined;
     this.restore(unwrapped ?? snapshot, 'persisted');
@@ -130,7 +134,8 @@ export class Service {
     const { t, id, lastApplied } = this;
     // Allow a snapshot that ends exactly at the last applied index. After a restart, Raft may
     // deliver the snapshot from which the service has already restored its state.
-    t.expect('entries are applied in index order, without gaps', index >= lastApplied, () => ({
+    const isInOrder = index >= lastApplied || this.mayRollBack;
+    t.expect('entries are applied in index order, without gaps', isInOrder, () => ({
       kind: `${id} is taken back from index ${lastApplied} to a snapshot of ${index}`,
       subject: { node: id, index: [index, lastApplied], field: 'lastApplied' },
       message:

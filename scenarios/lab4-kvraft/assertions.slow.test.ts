@@ -244,6 +244,7 @@ const rsmCases: readonly BrokenCase[] = [
     broken: 'a leader that matches requests by index only',
     scenario: 'rsm/leader-partition',
     layers: rsm({ isSame: () => true }),
+    seeds: 5,
     check: 'a request returns the result of its own log entry',
     says: /^s\d returned OK for \{op:dec\} with index \d+, but the request applied .*op:inc/,
   },

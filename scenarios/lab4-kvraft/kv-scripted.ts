@@ -53,7 +53,8 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
   return defineScenario({
     name,
     test,
-    stricter,
+    // The course checks linearizability only in its tests with concurrent clients.
+    stricter: test === undefined ? stricter : [...stricter, kvIsLinearizable.name],
     description,
     params: z.object({ rules: rulesField, view: viewField, ...raftFields }),
     brokenAssumptions: brokenFixedTiming,

@@ -7,6 +7,7 @@ import {
   type SubmitResult,
 } from '../../raft/index.ts';
 import type { Tester } from '../../framework/definitions/define/tester.ts';
+import { hasCourseRules } from '../../framework/definitions/define/params.ts';
 import { Counter, type CounterRequest } from './counter.ts';
 import { type Booted, Replicas } from './replicas.ts';
 import { checkedResult } from '../../framework/definitions/judge/checked-result.ts';
@@ -78,14 +79,15 @@ export class RsmCluster {
   }
 
   /**
-   * Submits a request until a leader applies it, and returns the result. Fails after 10 s.
+   * Submits a request until a leader applies it, and returns the result. Fails after 10 s. With
+   * `rules=course`, a call that has started by then may still finish.
    * @param among the servers to try
    */
   async one(op: CounterRequest['op'], among?: readonly number[]): Promise<unknown> {
     const { t } = this;
     const outcome: { answer?: SubmitResult | undefined } = {};
     const work = this.tryAll(op, among).then((answer) => (outcome.answer = answer));
-    await t.inTime(REQUEST_MS, work);
+    await (hasCourseRules(t.params) ? work : t.inTime(REQUEST_MS, work));
     const { answer } = outcome;
     t.expectInTime('a request is applied within 10 s', answer?.err === 'OK', () => ({
       kind: `the request {op: "${op}"} has no answer after ${REQUEST_MS} ms`,
@@ -100,13 +102,13 @@ export class RsmCluster {
     return ((await this.one('inc', among)) as { readonly value: number }).value;
   }
 
-  /** Asserts that at least `servers` replicas reach `value` within about 20 s. */
+  /** Asserts that at least `servers` replicas reach `value` within about 29 s. */
   async checkCounter(value: number, servers: number): Promise<void> {
     const { t } = this;
     let pause = 10;
-    for (let poll = 0; poll < 30 && this.replicasAt(value) < servers; poll++) {
+    for (let poll = 0; poll < 29 && this.replicasAt(value) < servers; poll++) {
       await t.sleep(pause);
-      pause = Math.min(2 * pause, 1000);
+      pause = Math.min(2 * pause, 1280);
     }
     t.expectInTime(
       'all replicas converge to the same value',
@@ -121,10 +123,29 @@ export class RsmCluster {
     );
   }
 
-  /** Waits for a leader and returns its index. */
+  /**
+   * Waits for a leader and returns its index. With `rules=course`, returns the server that has
+   * completed the most recent request.
+   */
   async someLeader(): Promise<number> {
+    if (hasCourseRules(this.t.params)) return this.leader;
     await this.one('null');
     return (await this.replicas.leader()) ?? this.leader;
+  }
+
+  /** Offers a request to each server once. Returns undefined if none of them applies it. */
+  async tryEach(
+    op: CounterRequest['op'],
+    among: readonly number[] = [...this.replicas.ids.keys()],
+  ): Promise<SubmitResult | undefined> {
+    const first = Math.max(0, among.indexOf(this.leader));
+    for (const i of [...among.slice(first), ...among.slice(0, first)]) {
+      const answer = await this.submit(i, op);
+      if (answer?.err !== 'OK') continue;
+      this.leader = i;
+      return answer;
+    }
+    return undefined;
   }
 
   private replicasAt(value: number): number {
@@ -138,19 +159,12 @@ export class RsmCluster {
   /** Tries the servers in turn. Returns undefined if none applies the request in time. */
   private async tryAll(
     op: CounterRequest['op'],
-    among: readonly number[] = [...this.replicas.ids.keys()],
+    among?: readonly number[],
   ): Promise<SubmitResult | undefined> {
     const { t } = this;
-    const deadline = t.now() + REQUEST_MS;
-    const first = Math.max(0, among.indexOf(this.leader));
-    for (let tries = 1; t.now() < deadline; tries++) {
-      const i = among[(first + tries - 1) % among.length]!;
-      const answer = await this.submit(i, op);
-      if (answer?.err === 'OK') {
-        this.leader = i;
-        return answer;
-      }
-      if (tries % among.length === 0) await t.sleep(ROUND_PAUSE_MS);
+    for (const deadline = t.now() + REQUEST_MS; t.now() < deadline; await t.sleep(ROUND_PAUSE_MS)) {
+      const answer = await this.tryEach(op, among);
+      if (answer !== undefined) return answer;
     }
     return undefined;
   }

@@ -238,7 +238,7 @@ const changes: readonly BrokenCase[] = [
     scenario: 'shardkv/init-query',
     layers: ctrler((own) => ({ query: async () => ({ ...(await own.query()), num: 2 }) })),
     check: 'the first configuration is the one that was given',
-    says: /^query returned configuration 2 with shard owners 1 1 1/,
+    says: /^query returned configuration 2 with groups \[1\] and shard owners 1 1 1/,
   },
   {
     broken: 'a controller that gives a new group no shard',

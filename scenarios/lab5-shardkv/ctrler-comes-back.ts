@@ -1,12 +1,12 @@
 import { hasCourseRules } from '../../framework/definitions/define/params.ts';
 import { type Gid, gidsOf } from '../../shardkv/index.ts';
 import type { Attempt } from './cluster.ts';
-import { type ScriptedClient, ScriptedCtrler, type ScriptRun } from './scripted.ts';
+import { type ScriptedClient, ScriptedCtrler, type ScriptRun, timeLimitMs } from './scripted.ts';
 
 /** Time allowed for a new controller to finish the interrupted change, in ms. */
 const RECOVERY_MS = 10_000;
 
-/** How long the course's test lets a partitioned controller run after reconnecting it, in ms. */
+/** How long the course's test waits after the partitioned controller has returned, in ms. */
 const BACK_MS = 1000;
 
 /** A controller that was disconnected while it was adding a group. */
@@ -28,18 +28,19 @@ export async function comesBackTooLate(
 ): Promise<void> {
   const { t } = run;
   const fresh = new ScriptedCtrler(run, 'new');
-  await fresh.takeOver(RECOVERY_MS);
+  await fresh.takeOver(timeLimitMs(t, RECOVERY_MS));
   const now = await fresh.query();
   t.expect('the joining group is in the current configuration', gid in now.groups, () => ({
     kind: `group ${gid} is not among ${gidsOf(now).join(', ')}`,
     message: `the new controller did not finish the join of group ${gid}`,
   }));
-  await client.checkAll();
   if (hasCourseRules(t.params)) {
     old.reconnect();
+    await work;
     await t.sleep(BACK_MS);
     return await client.checkAll();
   }
+  await client.checkAll();
   // Move the shards again, so that the old controller's view of them is out of date.
   await fresh.leave(gid);
   old.reconnect();

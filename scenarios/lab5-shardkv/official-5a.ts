@@ -1,22 +1,19 @@
 import { hasCourseRules } from '../../framework/definitions/define/params.ts';
-import { type Gid, joined, left, ownerOf, type ShardConfig } from '../../shardkv/index.ts';
+import { gidsOf, left, ownerOf } from '../../shardkv/index.ts';
 import { FIRST_GID } from './cluster.ts';
 import { checkWithout } from './group-down.ts';
 import {
   addGroup,
-  addGroups,
   begin,
-  joinInTurn,
+  joinNewGroups,
   keys,
   leaveInTurn,
   ScriptedCtrler,
   type ScriptedTest,
   type ScriptRun,
+  withGroups,
 } from './scripted.ts';
-import { startWorkers } from './workers.ts';
-
-/** How long all groups stay down in the test that restarts them, in ms. */
-const DOWN_MS = 200;
+import { underLoad } from './workers.ts';
 
 const MANY_GROUPS = 8;
 
@@ -44,8 +41,6 @@ const STANDING_GROUPS = 4;
  */
 const JOIN_GETS = 100;
 const JOIN_MS = 4000;
-/** Number of keys that the course's test reads in each round of gets. */
-const JOIN_ROUND = 22;
 
 /** How long clerks work while groups join and leave, in ms. */
 const CONCURRENT_MS = 20_000;
@@ -59,14 +54,16 @@ export const tests5A: readonly ScriptedTest[] = [
     async script(run) {
       const ctrler = new ScriptedCtrler(run, 'ctrler');
       await ctrler.initConfig(run.cluster.firstConfig());
-      const { num, shards } = await ctrler.query();
-      const isFirst = num === 1 && shards.every((gid) => gid === FIRST_GID);
+      const { num, shards, groups } = await ctrler.query();
+      const gids = gidsOf({ groups }).join(', ');
+      const isFirst =
+        num === 1 && gids === String(FIRST_GID) && shards.every((gid) => gid === FIRST_GID);
       run.t.expect('the first configuration is the one that was given', isFirst, () => ({
         kind: `it has number ${num} and shards ${shards.join(' ')}`,
         subject: { num },
         message:
-          `query returned configuration ${num} with shard owners ${shards.join(' ')}; ` +
-          `expected configuration 1 with all shards in group ${FIRST_GID}`,
+          `query returned configuration ${num} with groups [${gids}] and shard owners ` +
+          `${shards.join(' ')}; expected configuration 1 with all shards in group ${FIRST_GID}`,
       }));
     },
   },
@@ -76,6 +73,7 @@ export const tests5A: readonly ScriptedTest[] = [
     description: 'the leader of a single group fails, and all keys stay readable',
     async script(run) {
       const { client } = await begin(run);
+      await client.checkAll();
       const group = run.cluster.group(FIRST_GID);
       const leader = await group.leader();
       group.shutDown([leader!]);
@@ -88,11 +86,10 @@ export const tests5A: readonly ScriptedTest[] = [
     description: 'a group joins and receives shards; each group goes down in turn',
     async script(run) {
       const { ctrler, client } = await begin(run);
-      const gid = addGroup(run);
-      await ctrler.join(gid);
-      await client.checkAll();
-      for (const each of [FIRST_GID, gid]) await checkWithout(run, ctrler, each);
-      await client.checkAll();
+      for (const gid of [FIRST_GID, ...(await joinNewGroups(run, ctrler, 1))]) {
+        await checkWithout(run, ctrler, gid);
+        await client.checkAll();
+      }
     },
   },
   {
@@ -110,8 +107,7 @@ export const tests5A: readonly ScriptedTest[] = [
     description: 'a group joins; the first group leaves, goes down, restarts and rejoins',
     async script(run) {
       const { ctrler, client } = await begin(run);
-      const gid = addGroup(run);
-      await ctrler.join(gid);
+      const [gid] = await joinNewGroups(run, ctrler, 1);
       await checkWithout(run, ctrler, FIRST_GID);
       await client.checkAll();
       await ctrler.leave(FIRST_GID);
@@ -120,8 +116,8 @@ export const tests5A: readonly ScriptedTest[] = [
       run.cluster.group(FIRST_GID).startAgain();
       await ctrler.join(FIRST_GID);
       await client.checkAll();
-      await checkWithout(run, ctrler, gid);
-      await client.checkAll();
+      await checkWithout(run, ctrler, gid!);
+      if (!hasCourseRules(run.t.params)) await client.checkAll();
     },
   },
   ...[false, true].map((isUnreliable): ScriptedTest => ({
@@ -137,14 +133,10 @@ export const tests5A: readonly ScriptedTest[] = [
     description: 'all groups go down and restart with all their data',
     async script(run) {
       const { ctrler, client } = await begin(run);
-      const gids = addGroups(run, 2);
-      await joinInTurn(run, ctrler, gids);
+      const gids = await joinNewGroups(run, ctrler, 2);
       await checkWithout(run, ctrler, gids[0]!);
       await client.checkAll();
-      const groups = [...run.cluster.groups.values()];
-      for (const group of groups) group.shutDown();
-      await run.t.sleep(DOWN_MS);
-      for (const group of groups) group.startAgain();
+      for (const group of run.cluster.groups.values()) group.restart();
       await client.checkAll();
     },
   },
@@ -155,12 +147,11 @@ export const tests5A: readonly ScriptedTest[] = [
     async script(run) {
       const { t, cluster } = run;
       const { ctrler, client } = await begin(run);
-      const gids = addGroups(run, 4);
-      await joinInTurn(run, ctrler, gids);
-      const down = gids.slice(-2);
+      const gids = await joinNewGroups(run, ctrler, STANDING_GROUPS);
+      const [down, up] = [gids.slice(0, 2), gids.slice(2)];
       for (const gid of down) cluster.group(gid).shutDown();
       const config = await ctrler.query();
-      const live = keys.filter((key) => !down.includes(ownerOf(config, key)));
+      const live = keys.filter((key) => up.includes(ownerOf(config, key)));
       const work = Promise.resolve().then(async () => {
         for (const key of live) await client.check(key);
       });
@@ -171,6 +162,7 @@ export const tests5A: readonly ScriptedTest[] = [
           `${live.length} gets to groups that are up did not all return within ` +
           `${PROGRESS_MS} ms`,
       }));
+      if (hasCourseRules(t.params)) return;
       for (const gid of down) cluster.group(gid).startAgain();
       await client.checkAll();
     },
@@ -199,27 +191,19 @@ function concurrent(
     test,
     description: `${clerks === 1 ? 'a client works' : 'ten clients work'} while groups change`,
     isUnreliable,
-    async script(run) {
-      const { t } = run;
-      const { ctrler, client } = await begin(run);
-      const workers = startWorkers(run, clerks);
-      const until = t.now() + CONCURRENT_MS;
-      const gids = addGroups(run, MANY_GROUPS);
-      await joinInTurn(run, ctrler, gids);
-      await leaveInTurn(run, ctrler, gids);
-      if (t.now() < until) await t.sleep(until - t.now());
-      await workers.stop();
-      await client.checkAll();
-    },
+    checksHistory: true,
+    script: (run) =>
+      underLoad(run, { clerks, forMs: CONCURRENT_MS }, async (ctrler) => {
+        await leaveInTurn(run, ctrler, await joinNewGroups(run, ctrler, MANY_GROUPS));
+      }),
   };
 }
 
 async function manyJoinLeave(run: ScriptRun): Promise<void> {
   const { ctrler, client } = await begin(run);
-  const gids = addGroups(run, MANY_GROUPS);
-  await joinInTurn(run, ctrler, gids);
-  await client.checkAll();
+  const gids = await joinNewGroups(run, ctrler, MANY_GROUPS);
   await checkWithout(run, ctrler, gids[0]!);
+  await client.checkAll();
   await leaveInTurn(run, ctrler, gids);
   await client.checkAll();
 }
@@ -277,19 +261,13 @@ async function deleteBasic(run: ScriptRun): Promise<void> {
 async function progressJoin(run: ScriptRun): Promise<void> {
   const { t, cluster } = run;
   const { ctrler, client } = await begin(run);
-  await joinInTurn(run, ctrler, addGroups(run, STANDING_GROUPS));
-  const configs = [await ctrler.query()];
-  // Predict which shards will move. The group that joins and leaves in each round always has the
-  // highest gid, so it receives the same shards every time.
-  const passing = { [cluster.groups.size + 1]: [] };
-  for (let round = 0; round < 2; round++) {
-    configs.push(joined(configs.at(-1)!, passing));
-    configs.push(left(configs.at(-1)!, Object.keys(passing).map(Number)));
-  }
-  const [before] = configs as [ShardConfig, ...ShardConfig[]];
-  const moving = keys.filter((key) => !staysPut(configs, key));
-  const sources = ownersOf(before, moving);
-  const staying = keys.filter((key) => staysPut(configs, key) && sources.has(ownerOf(before, key)));
+  await joinNewGroups(run, ctrler, STANDING_GROUPS);
+  // Predict the first join and leave, and read the shards that stay in the groups that take part.
+  const passing = cluster.groups.size + 1;
+  const during = withGroups(run, await ctrler.query(), { [passing]: [] });
+  const after = left(during, [passing]);
+  const sources = new Set(after.shards.filter((_, shard) => during.shards[shard] === passing));
+  const staying = keys.filter((key) => sources.has(ownerOf(during, key)));
   t.expect('a group that loses shards also keeps at least one', staying.length > 0, () => ({
     kind: `of ${[...sources].join(', ')} none has any`,
     message:
@@ -297,43 +275,30 @@ async function progressJoin(run: ScriptRun): Promise<void> {
       `${[...sources].join(', ')} keep none of their shards`,
   }));
   const until = t.now() + JOIN_MS;
-  let gets = 0;
+  const reading = { gets: 0, isOver: false };
   // A change is in progress at all times. The course sets no limit on how long it may take.
   const changing = (async () => {
-    while (t.now() < until) {
-      const gids = [addGroup(run)];
-      await joinInTurn(run, ctrler, gids);
-      await leaveInTurn(run, ctrler, gids);
-    }
+    while (!reading.isOver) await leaveInTurn(run, ctrler, await joinNewGroups(run, ctrler, 1));
   })();
-  // The course's test reads `JOIN_ROUND` keys at a time, and checks its deadline only between such
-  // rounds. So a round that is in progress at the deadline may finish, and its gets count. It is
-  // allowed another `JOIN_MS` for that.
-  const needsRestOfRound = (): boolean => gets < JOIN_GETS && gets % JOIN_ROUND !== 0;
-  const nextKey = (): string =>
-    hasCourseRules(t.params)
-      ? staying[gets % staying.length]!
-      : t.world.streams.stream('key').pick(staying);
+  // The deadline is checked only between rounds, and the last round has another `JOIN_MS`.
   const getting = (async () => {
-    for (; t.now() < until || needsRestOfRound(); gets++) await client.check(nextKey());
+    while (t.now() < until) {
+      for (const key of staying) {
+        await client.check(key);
+        reading.gets++;
+      }
+    }
+    reading.isOver = true;
   })();
-  await t.inTime(JOIN_MS, Promise.all([changing, getting]));
-  const inTime = gets;
-  if (inTime < JOIN_GETS) await t.inTime(JOIN_MS, getting);
-  t.expectInTime('shards that do not move are served', gets >= JOIN_GETS, () => ({
+  const isDone = await t.inTime(2 * JOIN_MS, Promise.race([changing, getting]));
+  const { gets } = reading;
+  t.expectInTime('shards that do not move are served', isDone && gets >= JOIN_GETS, () => ({
     kind: `${gets} gets in ${JOIN_MS} ms, ${JOIN_GETS} are asked for`,
-    message:
-      `only ${inTime} gets finished within ${JOIN_MS} ms, and ${gets} when the last ` +
-      `round of ${JOIN_ROUND} keys had extra time to finish; at least ${JOIN_GETS} are ` +
-      'required',
+    message: isDone
+      ? `only ${gets} gets finished in the rounds of ${staying.length} keys that started within ` +
+        `${JOIN_MS} ms; at least ${JOIN_GETS} are required`
+      : `a round of ${staying.length} gets was still running after ${2 * JOIN_MS} ms; ` +
+        `${gets} gets had finished`,
   }));
-  await Promise.all([changing, getting]);
-}
-
-function staysPut(configs: readonly ShardConfig[], key: string): boolean {
-  return new Set(configs.map((config) => ownerOf(config, key))).size === 1;
-}
-
-function ownersOf(config: ShardConfig, some: readonly string[]): Set<Gid> {
-  return new Set(some.map((key) => ownerOf(config, key)));
+  await changing;
 }

@@ -1,15 +1,24 @@
 import type { Gid } from '../../shardkv/index.ts';
 import { hasCourseRules } from '../../framework/definitions/define/params.ts';
 import { FIRST_GID } from './cluster.ts';
-import { addGroup, begin, type ScriptedTest, type ScriptRun, TEST_MS } from './scripted.ts';
+import {
+  addGroup,
+  begin,
+  BETWEEN_MS,
+  joinInTurn,
+  leaveInTurn,
+  type ScriptedTest,
+  type ScriptRun,
+  TEST_MS,
+} from './scripted.ts';
 import { cutOffInAChange } from './partitioned-ctrler.ts';
 
 /**
  * How long the test waits to confirm that a configuration change blocks while a group that it needs
  * is down, in ms.
  */
-const STUCK_MS = 1000;
-/** Deadline for the change to finish after the group restarts, in ms. */
+const STUCK_MS = 2000;
+/** Deadline for the change and the pause that follows it, after the group restarts, in ms. */
 const BACK_MS = 2000;
 
 const ROUNDS = 5;
@@ -24,11 +33,10 @@ export const tests5B: readonly ScriptedTest[] = [
       const gid = addGroup(run);
       // Normally the test waits to confirm that the join blocks. The course's test waits only 2 ns,
       // so `rules=course` does not wait at all.
-      const stuckMs = hasCourseRules(run.t.params) ? 0 : STUCK_MS;
-      await waitsFor(run, FIRST_GID, () => ctrler.join(gid), stuckMs);
-      await client.checkAll();
-      await waitsFor(run, gid, () => ctrler.leave(FIRST_GID));
-      run.cluster.group(FIRST_GID).shutDown();
+      const isCourse = hasCourseRules(run.t.params);
+      await waitsFor(run, FIRST_GID, () => joinInTurn(run, ctrler, [gid]), isCourse ? 0 : STUCK_MS);
+      if (!isCourse) await client.checkAll();
+      await waitsFor(run, gid, () => leaveInTurn(run, ctrler, [FIRST_GID]));
       await client.checkAll();
     },
   },
@@ -69,6 +77,8 @@ async function waitsFor(
   const isDone = await t.inTime(backMs, work);
   t.expectInTime('a configuration change finishes after the group has restarted', isDone, () => ({
     kind: `${backMs} ms after group ${gid} is back it has not`,
-    message: `the change did not finish within ${backMs} ms after group ${gid} restarted`,
+    message:
+      `the change did not finish within ${backMs - BETWEEN_MS} ms ` +
+      `after group ${gid} restarted`,
   }));
 }

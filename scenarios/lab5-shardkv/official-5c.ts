@@ -3,7 +3,6 @@ import {
   configText,
   FIRST_NUM,
   gidsOf,
-  joined,
   type ShardConfig,
 } from '../../shardkv/index.ts';
 import type { Attempt } from './cluster.ts';
@@ -15,9 +14,10 @@ import {
   type ScriptedTest,
   type ScriptRun,
   tryJoinAndLeave,
+  withGroups,
 } from './scripted.ts';
 import { comesBackTooLate } from './ctrler-comes-back.ts';
-import { startWorkers } from './workers.ts';
+import { underLoad } from './workers.ts';
 import { countReconfiguration } from './shard-moves.ts';
 
 /** Number of controllers that change the configuration concurrently. */
@@ -32,6 +32,8 @@ const THINK_MS = 20;
 
 /** How long the test waits for a controller to become blocked on a group that is down, in ms. */
 const STUCK_MS = 1000;
+/** How long a partitioned controller is left alone, so that a lease can expire, in ms. */
+const LEASE_MS = 1000;
 
 export const tests5C: readonly ScriptedTest[] = [
   {
@@ -80,19 +82,21 @@ function recovery(
     test,
     description: `controllers reconnect after a partition${clerks > 0 ? ', under load' : ''}`,
     isUnreliable,
+    checksHistory: clerks > 0,
     async script(run) {
-      const { t } = run;
-      const { client } = await begin(run);
-      const workers = startWorkers(run, clerks, THINK_MS);
-      const until = t.now() + (clerks > 0 ? CLERKS_MS : 0);
-      for (let round = 0; round < rounds; round++) {
-        const old = await cutOffInAChange(run, round);
-        await old.comeBack();
-        await client.checkAll();
-      }
-      if (t.now() < until) await t.sleep(until - t.now());
-      await workers.stop();
-      await client.checkAll();
+      const partitions = async (
+        _: ScriptedCtrler,
+        checkKeys: () => Promise<void>,
+      ): Promise<void> => {
+        for (let round = 0; round < rounds; round++) {
+          const old = await cutOffInAChange(run, round, LEASE_MS);
+          await old.comeBack(checkKeys);
+        }
+      };
+      if (clerks > 0)
+        return await underLoad(run, { clerks, forMs: CLERKS_MS, thinkMs: THINK_MS }, partitions);
+      const { ctrler, client } = await begin(run);
+      await partitions(ctrler, () => client.checkAll());
     },
   };
 }
@@ -183,12 +187,14 @@ async function checkNoneLost(
 async function partitionJoin(run: ScriptRun): Promise<void> {
   const { t, cluster } = run;
   const { client } = await begin(run);
+  const old = new ScriptedCtrler(run, 'old');
+  await old.recover();
   const gid = addGroup(run);
   cluster.group(gid).shutDown();
-  const old = new ScriptedCtrler(run, 'old');
-  const work = old.tryTo((config) => joined(config, cluster.serversOf(gid)));
+  const work = old.tryTo((config) => withGroups(run, config, cluster.serversOf(gid)));
   await t.sleep(STUCK_MS);
   old.cutOff();
+  await t.sleep(LEASE_MS);
   cluster.group(gid).startAgain();
   await comesBackTooLate(run, client, { old, work, gid });
 }

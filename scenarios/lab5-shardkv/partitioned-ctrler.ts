@@ -1,4 +1,4 @@
-import { type Gid, gidsOf, joined, left, type ShardConfig } from '../../shardkv/index.ts';
+import { type Gid, gidsOf, left, type ShardConfig } from '../../shardkv/index.ts';
 import { hasCourseRules } from '../../framework/definitions/define/params.ts';
 import { Traffic } from '../../framework/authoring/system/traffic.ts';
 import { FIRST_GID } from './cluster.ts';
@@ -10,6 +10,7 @@ import {
   ScriptedCtrler,
   type ScriptRun,
   tryJoinAndLeave,
+  withGroups,
 } from './scripted.ts';
 
 /** The minimum and maximum time that the controller runs before a group is shut down, in ms. */
@@ -24,15 +25,23 @@ const RECONNECT_MS = 100;
 
 /** A controller that was disconnected in the middle of a change. */
 export interface CutOff {
-  /** Reconnects the controller and waits for it to finish (only briefly with `rules=course`). */
-  comeBack(): Promise<void>;
+  /**
+   * Reconnects the controller, waits for it to finish, and calls `check`. With `rules=course`, it
+   * waits only briefly, and disconnects the controller permanently after the check.
+   */
+  comeBack(check: () => Promise<void>): Promise<void>;
 }
 
 /**
  * A controller repeatedly adds and removes groups until it blocks on a group that is down. It is
  * then disconnected, and a new controller must finish its change.
+ * @param leaseMs the time between the disconnection and the restart of the group
  */
-export async function cutOffInAChange(run: ScriptRun, round: number): Promise<CutOff> {
+export async function cutOffInAChange(
+  run: ScriptRun,
+  round: number,
+  leaseMs: number = 0,
+): Promise<CutOff> {
   const { t, cluster } = run;
   const old = new ScriptedCtrler(run, `old${round}`);
   await old.recover();
@@ -50,23 +59,27 @@ export async function cutOffInAChange(run: ScriptRun, round: number): Promise<Cu
   await t.sleep(DOWN_MS);
   old.cutOff();
   stage.isOver = true;
+  if (leaseMs > 0) await t.sleep(leaseMs);
   cluster.group(FIRST_GID).startAgain();
   const { num, atMs } = old.requested;
   const servers = [...cluster.groups.values()].flatMap(({ ids }) => ids);
   const hasMoves = traffic.messages({ to: servers, sinceMs: atMs }).length > 0;
   await recover(run, round, before, { gid: stage.gid, movingTo: hasMoves ? num : 0 });
   return {
-    async comeBack() {
+    async comeBack(check) {
       old.reconnect();
       // With `rules=course`, do not wait for the old controller to finish, because the course's
       // test does not. The controller may retry forever with a group that has left.
       await (hasCourseRules(t.params) ? t.sleep(RECONNECT_MS) : work);
+      await check();
+      if (hasCourseRules(t.params)) old.cutOff();
     },
   };
 }
 
-function joinOrLeave({ cluster }: ScriptRun, config: ShardConfig, gid: Gid): ShardConfig {
-  return gid in config.groups ? left(config, [gid]) : joined(config, cluster.serversOf(gid));
+function joinOrLeave(run: ScriptRun, config: ShardConfig, gid: Gid): ShardConfig {
+  if (gid in config.groups) return left(config, [gid]);
+  return withGroups(run, config, run.cluster.serversOf(gid));
 }
 
 /**

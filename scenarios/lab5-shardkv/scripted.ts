@@ -100,7 +100,9 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
 
   /** Adds groups to the configuration, and asserts that the change succeeds. */
   join(...gids: Gid[]): Promise<ShardConfig> {
-    return this.change((config) => joined(config, this.run.cluster.serversOf(...gids)));
+    return this.change((config) =>
+      withGroups(this.run, config, this.run.cluster.serversOf(...gids)),
+    );
   }
 
   leave(...gids: Gid[]): Promise<ShardConfig> {
@@ -227,7 +229,11 @@ export class ScriptedClient extends ScriptedNode<KvClerk> {
   }
 
   async check(key: string, length = 1): Promise<void> {
-    const { value, version, err } = await this.get(key);
+    this.expectIntact(key, await this.get(key), length);
+  }
+
+  /** Asserts that the reply to a get has the value and the version that {@link fill} wrote. */
+  expectIntact(key: string, { value, version, err }: GetReply, length = 1): void {
     const isRight = err === 'OK' && version === 1 && value === valueOf(key, length);
     this.run.t.expect('data is intact', isRight, () => ({
       kind: `${key} was put once, and get answered ${err}, version ${version}: ${value}`,
@@ -240,7 +246,7 @@ export class ScriptedClient extends ScriptedNode<KvClerk> {
   }
 }
 
-function valueOf(key: string, length: number): string {
+export function valueOf(key: string, length: number): string {
   return `value of ${key}`.padEnd(length, '.');
 }
 
@@ -277,6 +283,22 @@ function describe(config: ShardConfig): string {
 export interface ScriptRun {
   readonly t: Run;
   readonly cluster: ShardCluster;
+  /** True in the translation of one of the course's tests. Default: false. */
+  readonly isOfficial?: boolean;
+}
+
+/**
+ * Returns the next configuration, with groups added. The course takes a group's first shards, and
+ * {@link joined} its last. An official test follows the course, because the shards decide how many
+ * keys it must read within its limits.
+ */
+export function withGroups(
+  { isOfficial = false }: ScriptRun,
+  config: ShardConfig,
+  groups: ShardConfig['groups'],
+): ShardConfig {
+  const mirrored = (one: ShardConfig): ShardConfig => ({ ...one, shards: one.shards.toReversed() });
+  return isOfficial ? mirrored(joined(mirrored(config), groups)) : joined(config, groups);
 }
 
 /** A scripted test in the style of the course's lab 5 tests. */
@@ -289,6 +311,8 @@ export interface ScriptedTest extends ClusterOptions {
   readonly isUnreliable?: boolean;
   /** True if the test has a limit on the mean latency of operations. Default: false. */
   readonly measuresSpeed?: boolean;
+  /** True if the course's test checks linearizability. Default: false. */
+  readonly checksHistory?: boolean;
   /** A network profile to use instead of the lab's reliable or unreliable one. */
   readonly profile?: string;
   /** Settings that replace those of the network profile. */
@@ -302,10 +326,12 @@ export interface ScriptedTest extends ClusterOptions {
 export function scriptedScenario(row: ScriptedTest): Scenario {
   const { name, test, description, isUnreliable = false, atLeast, script } = row;
   const { profile = isUnreliable ? 'lab-unreliable' : 'lab-reliable' } = row;
+  const isOfficial = test !== undefined;
   return defineScenario({
     name,
     test,
-    stricter,
+    stricter:
+      isOfficial && row.checksHistory !== true ? [...stricter, kvIsLinearizable.name] : stricter,
     description,
     params: z.object({
       rules: rulesField,
@@ -338,7 +364,7 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
       const { store } = t.params;
       return new ShardCluster(t, { ...sizes, store, ...row, view, looksBelow: view });
     },
-    run: (t, cluster) => script({ t, cluster }),
+    run: (t, cluster) => script({ t, cluster, isOfficial }),
   });
 }
 
@@ -371,7 +397,7 @@ export function addGroups({ cluster }: ScriptRun, count: number): Gid[] {
 }
 
 /** Pause between two membership changes, in ms. */
-const BETWEEN_MS = 200;
+export const BETWEEN_MS = 200;
 
 /** Adds the groups to the configuration one at a time. */
 export async function joinInTurn(
@@ -383,6 +409,20 @@ export async function joinInTurn(
     await ctrler.join(gid);
     await t.sleep(BETWEEN_MS);
   }
+}
+
+/** Starts `count` groups, each just before it joins. Returns their gids. */
+export async function joinNewGroups(
+  run: ScriptRun,
+  ctrler: ScriptedCtrler,
+  count: number,
+): Promise<Gid[]> {
+  const gids: Gid[] = [];
+  while (gids.length < count) {
+    gids.push(addGroup(run));
+    await joinInTurn(run, ctrler, gids.slice(-1));
+  }
+  return gids;
 }
 
 /** Removes the groups from the configuration one at a time, and shuts down their servers. */
@@ -404,12 +444,13 @@ export async function leaveInTurn(
  * @param tried called with the outcome of each requested change
  */
 export async function tryJoinAndLeave(
-  { t, cluster }: ScriptRun,
+  run: ScriptRun,
   ctrler: ScriptedCtrler,
   gid: Gid,
   tried: (attempt: Attempt) => void = () => {},
 ): Promise<void> {
-  tried(await ctrler.tryTo((config) => joined(config, cluster.serversOf(gid))));
+  const { t, cluster } = run;
+  tried(await ctrler.tryTo((config) => withGroups(run, config, cluster.serversOf(gid))));
   const isMember = async (): Promise<boolean> => gid in (await ctrler.query()).groups;
   await t.sleep(BETWEEN_MS);
   if (!(await isMember())) return;

@@ -1,7 +1,7 @@
-import type { Version } from '../../kvsrv/index.ts';
 import { hasCourseRules } from '../../framework/definitions/define/params.ts';
 import { shardOf } from '../../shardkv/index.ts';
-import { keys, type ScriptRun } from './scripted.ts';
+import { putAndGet } from '../lab2-kv/put-and-get.ts';
+import { begin, keys, ScriptedCtrler, type ScriptRun } from './scripted.ts';
 
 /**
  * The keys that the background clients (workers) write. They differ from the test script's keys,
@@ -21,26 +21,23 @@ export interface Workers {
 }
 
 /**
- * Starts `count` clients that put and get random keys from all shards. With `rules=course` they use
- * only the first key, as the course's clients do.
+ * Starts `count` clients that put and get random keys from all shards.
  * @param thinkMs maximum pause between two keys, which is multiplied by `count`
  */
 export function startWorkers(
   { t, cluster }: ScriptRun,
   count: number,
   thinkMs: number = THINK_MS,
+  used: readonly string[] = workKeys,
 ): Workers {
   const stage = { isOver: false };
   const shards = new Set<number>();
-  const used = hasCourseRules(t.params) ? workKeys.slice(0, 1) : workKeys;
   for (let i = 0; i < count; i++) {
     t.addClient(`worker${i}`, async (env) => {
-      const clerk = cluster.clerk(env);
-      const versions = new Map<string, Version>();
-      for (let n = 0; !stage.isOver; n++) {
+      const step = putAndGet(t, env.id, cluster.clerk(env));
+      while (!stage.isOver) {
         const key = env.random.pick(used);
-        await clerk.put(key, `${env.id}.${n}`, versions.get(key) ?? 0);
-        versions.set(key, (await clerk.get(key)).version);
+        await step(key);
         shards.add(t.world.kernel.inspect(() => shardOf(key, cluster.shards)));
         await env.sleep(env.random.below(thinkMs * count + 1));
       }
@@ -53,4 +50,38 @@ export function startWorkers(
       t.count('shards used', shards.size);
     },
   };
+}
+
+/** The concurrent clients of one of the course's tests. */
+interface Load {
+  readonly clerks: number;
+  /** How long the clients work, in ms. */
+  readonly forMs: number;
+  readonly thinkMs?: number;
+}
+
+/**
+ * Stores the first configuration, and runs `changes` while clients put and get. With
+ * `rules=course`, the service starts empty, and the clients use one key and stop on time. Otherwise
+ * they work for at least as long as the changes take.
+ * @param changes gets a function that checks the other keys, if there are any
+ */
+export async function underLoad(
+  run: ScriptRun,
+  { clerks, forMs, thinkMs }: Load,
+  changes: (ctrler: ScriptedCtrler, checkKeys: () => Promise<void>) => Promise<void>,
+): Promise<void> {
+  const { t, cluster } = run;
+  if (hasCourseRules(t.params)) {
+    const ctrler = new ScriptedCtrler(run, 'ctrler');
+    await ctrler.initConfig(cluster.firstConfig());
+    const workers = startWorkers(run, clerks, thinkMs, keys.slice(0, 1));
+    await Promise.all([changes(ctrler, async () => {}), t.sleep(forMs).then(() => workers.stop())]);
+    return;
+  }
+  const { ctrler, client } = await begin(run);
+  const workers = startWorkers(run, clerks, thinkMs);
+  await Promise.all([changes(ctrler, () => client.checkAll()), t.sleep(forMs)]);
+  await workers.stop();
+  await client.checkAll();
 }

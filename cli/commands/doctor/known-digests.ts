@@ -5,5 +5,5 @@ export const knownDigests: Readonly<Record<string, string>> = {
   'lock/chaos': 'e097b6f4521ae8e4',
   'raft/chaos-3': '1a3511b48ec29cfc',
   'kvraft/first-after-restart': 'f639aca0958ca7af',
-  'shardkv/join-basic': '959211721ed1d50a',
+  'shardkv/join-basic': 'bb1e715781560e6a',
 };

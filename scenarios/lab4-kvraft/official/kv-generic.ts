@@ -10,6 +10,7 @@ import {
   rulesField,
 } from '../../../framework/definitions/define/params.ts';
 import { kvIsLinearizable } from '../../lab2-kv/checks.ts';
+import { putAndGet } from '../../lab2-kv/put-and-get.ts';
 import { addKvServers, addRecordedClerk, type KvReplicas, replicatedKvLayers } from '../cluster.ts';
 import { checkSizes } from './size-check.ts';
 import { type Stage, throughTroubles, troublesAtTheEnd } from '../fault-round.ts';
@@ -103,20 +104,23 @@ async function goRound(
   const stage: Stage = { isOver: false };
   for (const client of t.clients) addWorker(t, replicas, client, round, stage);
   const done = t.clientsDone();
+  const isQuiet = !isUnreliable && !crashes && !partitions;
+  const readVersions = (): Promise<void> => checkVersions(t, replicas, { round, isQuiet });
   if (hasCourseRules(t.params)) {
     await t.sleep(CLIENTS_MS);
     stage.isOver = true;
-    await troublesAtTheEnd(t, replicas, { crashes, partitions }, done);
-  } else {
-    await throughTroubles(t, replicas, { crashes, partitions }, () => {
-      checkSizes(t, replicas, maxRaftState);
-    });
-    stage.isOver = true;
-    await done;
+    // The course reads the version before the partitions end, and only if there is a single key.
+    const checked = row.keys === undefined ? done.then(readVersions) : done;
+    await troublesAtTheEnd(t, replicas, { crashes, partitions }, checked);
+    return checkSizes(t, replicas, maxRaftState);
   }
+  await throughTroubles(t, replicas, { crashes, partitions }, () => {
+    checkSizes(t, replicas, maxRaftState);
+  });
+  stage.isOver = true;
+  await done;
   checkSizes(t, replicas, maxRaftState);
-  const isQuiet = !isUnreliable && !crashes && !partitions;
-  await checkVersions(t, replicas, { round, isQuiet });
+  await readVersions();
 }
 
 /** Adds a client for one round, with its own clerk. */
@@ -129,13 +133,10 @@ function addWorker(
 ): void {
   const intents = t.intentsOf(client, intent);
   t.addClient(`${client.id}.${round}`, async (env) => {
-    const clerk = addRecordedClerk(t, env, ids);
-    const versions = new Map<string, number>();
+    const step = putAndGet(t, env.id, addRecordedClerk(t, env, ids));
     for (const { keys, thinkMs } of intents) {
-      for (let n = 0; !stage.isOver; n++) {
-        const key = someKey(env, keys);
-        await clerk.put(key, `${env.id}.${n}`, versions.get(key) ?? 0);
-        versions.set(key, (await clerk.get(key)).version);
+      while (!stage.isOver) {
+        await step(someKey(env, keys));
         await env.sleep(env.random.below(thinkMs + 1));
       }
     }

@@ -8,7 +8,7 @@ import {
   rulesField,
 } from '../../../framework/definitions/define/params.ts';
 import { RsmCluster, rsmLayers } from '../rsm-cluster.ts';
-import { stricter } from '../../stricter.ts';
+import { beyondCourse, stricter } from '../../stricter.ts';
 import { valueText } from '../../../framework/common/value-text.ts';
 import { raftFields } from '../../lab3-raft/settings.ts';
 import { brokenFixedTiming } from '../../lab3-raft/timing.ts';
@@ -19,6 +19,10 @@ const INCS = 100;
 /** Number of requests that a test submits concurrently. */
 const MANY = 100;
 
+/** How long a leader without a majority is watched after the others have committed, in ms. */
+const MINORITY_MS = 1000;
+/** How long the replicas have to apply a request a second time after a restart, in ms. */
+const SETTLE_MS = 1000;
 /** How long the servers stay down after a test has shut them down, in ms. */
 const DOWN_MS = 1000;
 /** The time after a shutdown within which all pending requests must return, in ms. */
@@ -58,12 +62,7 @@ export const tests4A: readonly Scenario[] = [
     'rsm/basic',
     'TestBasic4A',
     'each request returns its own result and is applied by all replicas',
-    async (cluster) => {
-      for (let value = 1; value <= 10; value++) {
-        await expectInc(cluster, value);
-        await cluster.checkCounter(value, cluster.size);
-      }
-    },
+    (cluster) => incOnAll(cluster, 10),
   ),
   rsmScenario(
     'rsm/concurrent',
@@ -90,15 +89,14 @@ export const tests4A: readonly Scenario[] = [
     'the leader is disconnected and then reconnects',
     async (cluster) => {
       const { replicas, size } = cluster;
-      await expectInc(cluster, 1);
-      await cluster.checkCounter(1, size);
+      await cluster.checkCounter(await nextInc(cluster, 1), size);
       const leader = await cluster.someLeader();
       const others = othersThan(cluster, leader);
       replicas.partition([[leader], others]);
-      await expectInc(cluster, 2, others);
-      await cluster.checkCounter(2, size - 1);
+      const value = await nextInc(cluster, 2, others);
+      await cluster.checkCounter(value, size - 1);
       replicas.heal();
-      await cluster.checkCounter(2, size);
+      await cluster.checkCounter(value, size);
     },
   ),
   rsmScenario(
@@ -111,7 +109,10 @@ export const tests4A: readonly Scenario[] = [
     'rsm/restart-replay',
     'TestRestartReplay4A',
     'all servers restart and recover their state from the log',
-    replay,
+    async (cluster, t) => {
+      await replay(cluster, t);
+      await cluster.checkCounter(INCS + 1, cluster.size);
+    },
   ),
   rsmScenario(
     'rsm/shutdown',
@@ -128,8 +129,7 @@ export const tests4A: readonly Scenario[] = [
       await replay(cluster, t);
       await shutDownUnderRequests(cluster, t);
       cluster.replicas.startAgain();
-      await expectInc(cluster, INCS + 2);
-      await cluster.checkCounter(INCS + 2, cluster.size);
+      await cluster.checkCounter(await nextInc(cluster, INCS + 2), cluster.size);
     },
   ),
 ];
@@ -139,44 +139,56 @@ export const snapshot4C: Scenario = rsmScenario(
   'rsm/snapshot',
   'TestSnapshot4C',
   'snapshots keep the log short, and servers restart from them',
-  async (cluster) => {
+  async (cluster, t) => {
     const { replicas } = cluster;
-    await incs(cluster);
+    for (let value = 1; value <= INCS; value++) await nextInc(cluster, value);
+    await cluster.checkCounter(INCS, cluster.size);
     expectSmallState(cluster);
     replicas.shutDown();
     replicas.startAgain();
-    await expectInc(cluster, INCS + 1);
+    await nextInc(cluster, INCS + 1);
     await cluster.checkCounter(INCS + 1, cluster.size);
-    expectSmallState(cluster);
+    if (!hasCourseRules(t.params)) expectSmallState(cluster);
   },
   MAX_RAFT_STATE,
 );
 
+/** Increments the counter, asserts that the result is `value`, and returns the result. */
 async function expectInc(
   cluster: RsmCluster,
   value: number,
   among?: readonly number[],
-): Promise<void> {
+  judge: Pick<Tester<unknown, unknown>, 'expect'> = cluster.t,
+): Promise<number> {
   const answer = await cluster.inc(among);
-  cluster.t.expect("an inc request returns the counter's new value", answer === value, () => ({
+  judge.expect("an inc request returns the counter's new value", answer === value, () => ({
     kind: `the counter was ${value - 1}, and inc answered ${answer}`,
     message: `inc returned ${answer} when the counter was ${value - 1}; expected ${value}`,
   }));
+  return answer;
 }
 
-async function incs(cluster: RsmCluster): Promise<void> {
-  for (let value = 1; value <= INCS; value++) await expectInc(cluster, value);
-  await cluster.checkCounter(INCS, cluster.size);
+/** Like {@link expectInc}, for a step in which the course's test accepts any result. */
+function nextInc(cluster: RsmCluster, value: number, among?: readonly number[]): Promise<number> {
+  return expectInc(cluster, value, among, beyondCourse(cluster.t));
+}
+
+/** Counts up to `last`, and waits for all replicas after each request. */
+async function incOnAll(cluster: RsmCluster, last: number): Promise<void> {
+  for (let value = 1; value <= last; value++) {
+    await expectInc(cluster, value);
+    await cluster.checkCounter(value, cluster.size);
+  }
 }
 
 /** Submits many requests, restarts all servers, and checks that the counter continues correctly. */
 async function replay(cluster: RsmCluster, t: Tester<unknown, unknown>): Promise<void> {
-  await incs(cluster);
+  await incOnAll(cluster, INCS);
   cluster.replicas.shutDown();
   await t.sleep(DOWN_MS);
   cluster.replicas.startAgain();
   await expectInc(cluster, INCS + 1);
-  await cluster.checkCounter(INCS + 1, cluster.size);
+  await t.sleep(SETTLE_MS);
 }
 
 function othersThan({ replicas }: RsmCluster, i: number): number[] {
@@ -199,8 +211,8 @@ function expectSmallState({ t, replicas }: RsmCluster): void {
 
 async function leaderPartition(cluster: RsmCluster, t: Tester<unknown, unknown>): Promise<void> {
   const { replicas, size } = cluster;
-  await expectInc(cluster, 1);
-  await cluster.checkCounter(1, size);
+  const isCourse = hasCourseRules(t.params);
+  await cluster.checkCounter(await nextInc(cluster, 1), size);
   const leader = await cluster.someLeader();
   const others = othersThan(cluster, leader);
   replicas.partition([[leader], others]);
@@ -209,19 +221,19 @@ async function leaderPartition(cluster: RsmCluster, t: Tester<unknown, unknown>)
     answers.push(await cluster.submit(leader, 'dec'));
   });
   await t.sleep(10);
-  const inMajority = cluster.inc(others);
-  await t.sleep(1000);
-  t.expect('a leader without a majority completes no request', answers.length === 0, () => ({
-    kind: `s${leader}, alone, answered ${JSON.stringify(answers[0])} to a dec`,
+  const value = await nextInc(cluster, 2, others);
+  // The pauses so far are multiples of typical timers. Without a random part, the healing would
+  // always fall at the same point of a server's cycle, which hides some races.
+  await t.sleep(MINORITY_MS + (isCourse ? 0 : t.world.streams.stream('script').below(100)));
+  // The course's test accepts errors here, as long as one request is still waiting.
+  const early =
+    isCourse && answers.length < MANY ? answers.filter((one) => one?.err === 'OK') : answers;
+  t.expect('a leader without a majority completes no request', early.length === 0, () => ({
+    kind: `s${leader}, alone, answered ${JSON.stringify(early[0])} to a dec`,
     subject: { node: `s${leader}` },
     message:
-      `s${leader} returned ${valueText(answers[0])} for a dec request while it was ` +
+      `s${leader} returned ${valueText(early[0])} for a dec request while it was ` +
       'partitioned from all other servers',
-  }));
-  const value = await inMajority;
-  t.expect("an inc request returns the counter's new value", value === 2, () => ({
-    kind: `inc answered ${value} in the majority, where the counter was 1`,
-    message: `inc returned ${value} in the majority partition when the counter was 1; expected 2`,
   }));
   replicas.heal();
   const isDone = await t.inTime(1000, Promise.all(decs));
@@ -230,7 +242,9 @@ async function leaderPartition(cluster: RsmCluster, t: Tester<unknown, unknown>)
     subject: { node: `s${leader}` },
     message: `${MANY - answers.length} of ${MANY} calls on the deposed leader did not return`,
   }));
-  const wrong = answers.find((answer) => answer?.err !== 'ErrWrongLeader');
+  const wrong = answers.find((one) =>
+    isCourse ? one?.err === 'OK' : one?.err !== 'ErrWrongLeader',
+  );
   t.expect(
     'a deposed leader returns an error for its pending requests',
     wrong === undefined,
@@ -244,7 +258,7 @@ async function leaderPartition(cluster: RsmCluster, t: Tester<unknown, unknown>)
   );
   t.count('requests given up', answers.length);
   await cluster.checkCounter(value, size);
-  if (hasCourseRules(t.params)) return;
+  if (isCourse) return;
   // Committing one more `inc` also commits all earlier entries in the leader's log. If a `dec` from
   // the deposed leader had survived there, it would now be applied and detected.
   await expectInc(cluster, value + 1);
@@ -289,13 +303,13 @@ async function shutDownUnderRequests(
 }
 
 /**
- * The course's shutdown test. It submits each request once, even without a leader, and does not
- * restart the servers.
+ * The course's shutdown test. It does not wait for a leader, and does not restart the servers. Each
+ * request is offered to each server once, because the servers are down before a second round.
  */
 async function shutDownByCourse(cluster: RsmCluster, t: Tester<unknown, unknown>): Promise<void> {
   let waiting = MANY;
-  const requests = Array.from({ length: MANY }, async (_, i) => {
-    await cluster.submit(i % cluster.size, 'null');
+  const requests = Array.from({ length: MANY }, async () => {
+    await cluster.tryEach('null');
     waiting--;
   });
   await t.sleep(20);

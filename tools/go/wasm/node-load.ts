@@ -55,7 +55,7 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
   },
   'lab2-2024': ({ start }, { edition }) => ({
     makeKvServer: kvServerOf(start),
-    makeKvClerk: clientsOf(start, edition).clerk,
+    makeKvClerk: Object.assign(clientsOf(start, edition).clerk, { emulatesPuts: true }),
   }),
   lab3: ({ start, fields }, { edition }) => ({
     // Up to 2021 a Raft may add its own data to the persisted snapshot, because the course's Raft
