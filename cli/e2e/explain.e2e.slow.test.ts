@@ -527,7 +527,8 @@ test('a stale read is shown, and not the read that has filled a cache', async ()
   );
   const { out } = await run(`run kv --impl ${file} --loss 0 --rate 30 --time 2s`, { cwd });
 
-  expect(out).toMatch(/> +\d+ \| +if \(known\) return known/);
+  expect(out).toMatch(/server replied to \w+'s put .*\n.* in put[^]*'s get .*\n.* in get/);
+  expect(out).not.toContain('produced the result');
   expect(out).toMatch(new RegExp(`^ +[\\d.]+ +${/--event (\d+)/.exec(out)![1]} `, 'm'));
 });
 

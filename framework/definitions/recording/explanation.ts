@@ -75,10 +75,25 @@ export interface CallStack {
   readonly frames: readonly StackFrame[];
 }
 
+/** The functions that a server has run in order to send a reply which a check has judged. */
+export interface ReplyPath {
+  readonly server: string;
+  readonly client: string;
+  /** The name of the request. */
+  readonly request: string;
+  /** The time of the reply, in µs. */
+  readonly timeUs: number;
+  /** The events in which the functions ran, in their order. */
+  readonly events: readonly number[];
+  /** Each function once, at its first step in those events. */
+  readonly functions: readonly (StackFrame & { readonly step: number })[];
+}
+
 export interface Explanation {
   /** Recorded facts that precede the code, such as an entry that a restart lost. */
   readonly findings: readonly string[];
   readonly stacks: readonly CallStack[];
+  readonly replies: readonly ReplyPath[];
   /**
    * The statement that broke the rule or destroyed the value, or one for each of two conflicting
    * events, and then the sources of their values. Empty if there is no such statement.
@@ -89,7 +104,7 @@ export interface Explanation {
   /** The IDs of steps near the failure that were not kept. Another replay can record them. */
   readonly missing: readonly number[];
   /** The missing part that a recording of earlier events may supply. Default: none. */
-  readonly lacks?: 'lost write' | 'statement' | 'start of a call' | undefined;
+  readonly lacks?: 'lost write' | 'earlier reply' | 'statement' | 'start of a call' | undefined;
   /** Why some of the code could not be recorded. */
   readonly limits: readonly string[];
   /** Why the trail is incomplete. */

@@ -54,6 +54,7 @@ test('a line of a caller has its function, and the values of the call that is sh
   const rest = {
     findings: [],
     stacks: [],
+    replies: [],
     trail: [],
     missing: [],
     limits: [],
@@ -74,7 +75,10 @@ test.each([
 ])('a stack of %i frames ends with the call that its title names', (length, expected) => {
   const frames = Array.from({ length }, (_, line) => ({ path: 'a.ts', line, within: `f${line}` }));
   const rest = { findings: [], excerpts: [], trail: [], missing: [], limits: [], trailLimits: [] };
-  const [, ...lines] = explanationLines({ ...rest, stacks: [{ title: 'A call:', frames }] }, 100);
+  const [, ...lines] = explanationLines(
+    { ...rest, replies: [], stacks: [{ title: 'A call:', frames }] },
+    100,
+  );
 
   expect(lines.map((line) => line.split(' ').at(-1)).join(' ')).toBe(expected);
 });

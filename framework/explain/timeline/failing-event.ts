@@ -39,9 +39,10 @@ export function failingEventFacts(
   const hasActed = facts.some(({ nodes, sender }) => sender === actor || nodes.includes(actor));
   if (actor === 'tester' || (verdict !== 'crash' && !hasActed && !isNow)) return [];
   // A message of a hidden layer is no cause of other lines, but here it may be all that happened.
-  const cause = (room: number, effectEvent = event): string =>
+  const causeFor = (effectEvent: number, room: number): string =>
     (isNow && exchanges.causeText(trigger, room, effectEvent)) ||
     (isArrival(record) ? exchanges.causeText(record, room) : localEventWords(record));
+  const cause = (room: number): string => causeFor(event, room);
   const own = { ...fact, nodes: [actor] };
   if (isThrown) return [{ ...own, cause, text: () => 'throws the error' }];
   if (subject?.['exitEvent'] === event) return [{ ...own, cause, text: () => 'exits' }];
@@ -51,7 +52,7 @@ export function failingEventFacts(
   if (sent === undefined) {
     // Without an effect, the line is the start of its event, and has to say why it is there.
     const remarks = (): string[] => ['the run ends in this event'];
-    return [{ ...own, record, remarks, text: (room) => cause(room, trigger?.event) }];
+    return [{ ...own, record, remarks, text: (room) => causeFor(trigger?.event ?? event, room) }];
   }
   const verb = sent.label.endsWith(REPLY) ? 'replies' : `sends ${messageName(sent.label)}`;
   const text = (room: number): string =>

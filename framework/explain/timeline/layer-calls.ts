@@ -155,12 +155,17 @@ function applicationTest({ input, invokedUs, completedUs }: HistoryLine): (step:
   const { data } = partsOfSubject(subjectOfRecords([input]), new Set());
   // Many reads have the same input, but a write that is applied again may come at any later time.
   const endUs = data.length > 1 ? Infinity : (completedUs ?? Infinity);
+  // The numbers of a request such as `['put', key, value, version]` have no names.
+  const hasAll = (args: unknown): boolean =>
+    data.every(
+      (one) => mentionsIn([one], args).length > 0 || (Array.isArray(args) && args.includes(one[1])),
+    );
   return ({ record: { timeUs }, call }) =>
     call.index !== undefined &&
     invokedUs <= timeUs &&
     timeUs <= endUs &&
     data.length > 0 &&
-    mentionsIn(data, call.args).length === data.length &&
+    hasAll(call.args) &&
     (data.length > 1 || Object.values(call.args as object).includes((input as { op: unknown }).op));
 }
 

@@ -1,7 +1,7 @@
 /** Words the loop of a stall: each repeated step once, with its count and its changing numbers. */
 import { byName } from '../../common/lists.ts';
 import { differences, isEqual, pathText } from './differences.ts';
-import { byTime, timeText, WHOLE, type Fact, type Past, type Row } from './fact.ts';
+import { byTime, isWhole, timeText, WHOLE, type Fact, type Past, type Row } from './fact.ts';
 import { nodesText } from './lines.ts';
 import { contentOf, linkOf, type Repetition, type Stall } from './repetitions.ts';
 
@@ -75,8 +75,8 @@ function factOf({ facts, unanswered }: Repetition, lateUs: number): Fact {
     laterEvents: facts.filter((fact) => fact !== first).map(({ event }) => event),
     reply: undefined,
     isInLoop: true,
-    text: (room) => shown.text(room, isExact ? nodesText(senders) : undefined),
-    cause: () => first.cause?.(0) ?? '',
+    text: (room) => shown.text(room, { senders: isExact ? nodesText(senders) : undefined }),
+    cause: (room) => first.cause?.(isWhole(room) ? room : 0, true) ?? '',
     remarks: () => remarks,
   };
 }
@@ -85,7 +85,7 @@ function factOf({ facts, unanswered }: Repetition, lateUs: number): Fact {
 function isSameStep(a: Fact, b: Fact): boolean {
   if (!isEqual(contentOf(a), contentOf(b))) return false;
   const textsOf = (one: Fact): unknown => [
-    one.cause?.(0),
+    one.cause?.(WHOLE),
     one.text(WHOLE),
     one.causeReply?.text(WHOLE),
   ];

@@ -66,6 +66,14 @@ test('summarizes a loop whose numbers rise', async () => {
   ]);
 });
 
+test('a repeated request keeps its small fields, wherever they are', async () => {
+  const request = { snapshot: 'x'.repeat(200), lastIncludedIndex: 9, lastIncludedTerm: 3, term: 3 };
+  const { loop } = await stallOf((env) => env.call('a', 'get', request));
+  expect(loop).toEqual([
+    'a receives get {lastIncludedIndex:9 lastIncludedTerm:3 term:3 …} from c: replies busy (100 times)',
+  ]);
+});
+
 test("a stray request does not stand for another sender's loop", async () => {
   const ask = (env: Env, n: number): unknown =>
     (n === 0) === (env.id === 'c') && env.call('a', 'get', { term: n });

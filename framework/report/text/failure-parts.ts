@@ -3,9 +3,21 @@
  * viewer and the course's page all show these paragraphs, so a part that is added here reaches all.
  */
 import { ANSWERED_LATE, type RunResult } from '../../definitions/judge/result.ts';
-import type { Explanation, StackFrame } from '../../definitions/recording/explanation.ts';
+import type {
+  Explanation,
+  ReplyPath,
+  StackFrame,
+} from '../../definitions/recording/explanation.ts';
 import type { Task, TaskDump } from '../../definitions/recording/task.ts';
-import { indented, linkTo, paragraph, type Paragraph, type Piece } from './paragraph.ts';
+import { timeText } from '../../explain/timeline/fact.ts';
+import {
+  indented,
+  linkTo,
+  paragraph,
+  type CodeLink,
+  type Paragraph,
+  type Piece,
+} from './paragraph.ts';
 import {
   bugParagraphs,
   detailParagraphs,
@@ -22,6 +34,9 @@ export type CodeFacts = Partial<Omit<Explanation, 'excerpts' | 'trail'>> & {
 
 /** A stack shows this many of its innermost frames. */
 const FRAMES_MAX = 3;
+
+/** The path of a reply shows this many of its first functions, and as many of its last. */
+const PATH_END = 6;
 
 /** Returns all paragraphs for a page. The `notes` say what could not be recorded. */
 export function failureParts(
@@ -44,10 +59,12 @@ export function failureParts(
   };
 }
 
-/** Returns the paragraphs that precede the excerpts: the findings, and the pending calls. */
-export function codeParagraphs({ findings = [], stacks = [] }: CodeFacts): Paragraph[] {
+/** Returns the paragraphs that precede the excerpts: findings, replies and pending calls. */
+export function codeParagraphs(facts: CodeFacts): Paragraph[] {
+  const { findings = [], replies = [], stacks = [] } = facts;
   return [
     ...findings.map((finding) => paragraph('finding', finding)),
+    ...replies.flatMap(replyParagraphs),
     ...stacks.flatMap(({ title, frames }) => {
       // A stack that was cut off is completed, because its title names the outermost function.
       const rest = frames.slice(FRAMES_MAX);
@@ -58,6 +75,19 @@ export function codeParagraphs({ findings = [], stacks = [] }: CodeFacts): Parag
         ...frameParagraphs(rest.slice(-1), 'at'),
       ];
     }),
+  ];
+}
+
+function replyParagraphs(path: ReplyPath): Paragraph[] {
+  const { server, client, request, timeUs, events, functions } = path;
+  const places = functions.map((one) => placePieces({ ...one, node: server, timeUs }));
+  const omitted = places.length - 2 * PATH_END;
+  if (omitted > 1) places.splice(PATH_END, omitted, [`${omitted} more`]);
+  const span = events.length > 1 ? `events ${events[0]} to ${events.at(-1)}` : `event ${events[0]}`;
+  const when = `at ${timeText(timeUs)} s (${span})`;
+  return [
+    paragraph('fact', `${server} replied to ${client}'s ${request} ${when}, and ran:`),
+    indented(paragraph('task', ...places.flatMap((one, i) => (i === 0 ? one : ['; ', ...one])))),
   ];
 }
 
@@ -73,7 +103,7 @@ export function frameParagraphs(frames: readonly StackFrame[], word: string): Pa
 }
 
 /** Names a line and its function, as in `kv.ts:12 in put`. */
-export function placePieces(frame: StackFrame): Piece[] {
+export function placePieces(frame: StackFrame & Omit<CodeLink, 'text'>): Piece[] {
   return [linkTo(frame), frame.within === '' ? '' : ` in ${frame.within}`];
 }
 
