@@ -47,19 +47,33 @@ export class SweepProgress {
     const stubbed: OtherRun[] = part
       ? [{ test: OWN_SEEDS, seed, scenario, events, repro, skipped: notWritten(part) }]
       : [];
-    const others = [...stubbed, ...otherRuns].filter((run) => this.tally.otherTests?.add(run));
-    const failed = [
-      ...(part || isAsExpected(result) ? [] : [result]),
-      ...others.flatMap(({ failure, test }) => (failure ? { ...failure, scenario: test } : [])),
-    ];
-    this.done++;
+    const failed = part || isAsExpected(result) ? [] : [result];
+    const others = this.count([...stubbed, ...otherRuns]);
     this.failures += failed.length;
+    this.done++;
     if (!part) {
       this.tally.add(result);
       this.reporter.onRun?.(result, { done: this.done, failures: this.failures });
     }
-    for (const run of others) this.reporter.onOtherRun?.(run);
-    return failed;
+    return [...failed, ...this.report(others)];
+  }
+
+  /** Adds runs that precede the first seed, and returns those that failed. */
+  addOpening(runs: readonly OtherRun[] = []): RunResult[] {
+    return this.report(this.count(runs));
+  }
+
+  /** Returns the runs that count, because their tests have not ended. */
+  private count(runs: readonly OtherRun[]): OtherRun[] {
+    const counted = runs.filter((run) => this.tally.otherTests?.add(run));
+    this.failures += counted.filter(({ failure }) => failure !== undefined).length;
+    return counted;
+  }
+
+  /** Forwards runs to the reporter, and returns their failures. */
+  private report(runs: readonly OtherRun[]): RunResult[] {
+    for (const run of runs) this.reporter.onOtherRun?.(run);
+    return runs.flatMap(({ failure, test }) => (failure ? { ...failure, scenario: test } : []));
   }
 
   /** Notifies the reporter that the results so far came from a resumed sweep. */

@@ -14,6 +14,7 @@ import {
   sweepName,
   sweepPath,
 } from '../../framework/report/store/node-sweep-file.ts';
+import type { OtherRun } from '../../framework/harness/sweep/other-tests.ts';
 import type { SweepRound } from './other-tests.ts';
 import type { SweepPart } from './sweep-header.ts';
 import { sweptSeed } from '../../framework/definitions/define/run-seed.ts';
@@ -112,13 +113,19 @@ function lastSweep(now: SweepHeader): StoredSweep[] {
   return parts.toSorted((a, b) => a.range.first - b.range.first);
 }
 
-function failedRoundsOf(saved: StoredSweep): SweepRound[] {
-  return Array.from(saved.results()).flatMap((result) => {
-    const turns = (result.otherRuns ?? [])
-      .filter(({ failure }) => failure !== undefined)
-      .map(({ test, seed }) => ({ test, seed }));
+/** Returns the rounds with a failure. The failures of the opening join the first round. */
+export function failedRoundsOf(saved: StoredSweep): SweepRound[] {
+  const failedTurns = (runs: readonly OtherRun[] = []): SweepRound['turns'] =>
+    runs.filter(({ failure }) => failure !== undefined).map(({ test, seed }) => ({ test, seed }));
+  const rounds = Array.from(saved.results()).flatMap((result) => {
+    const turns = failedTurns(result.otherRuns);
     return isAsExpected(result) && turns.length === 0 ? [] : { seed: sweptSeed(result), turns };
   });
+  const turns = failedTurns(saved.opening()?.otherRuns);
+  if (turns.length === 0) return rounds;
+  const [first = { seed: `${saved.range.prefix}${saved.range.first}`, turns: [] }, ...rest] =
+    rounds;
+  return [{ ...first, turns: [...turns, ...first.turns] }, ...rest];
 }
 
 function valuesOf({ options }: SweepHeader, option: string): string[] {

@@ -3,7 +3,7 @@ import { FileError } from '../../framework/common/file-error.ts';
 import type { SweepHeader } from '../../framework/definitions/files/sweep-file.ts';
 import { StoredSweep } from '../../framework/report/store/node-sweep-file.ts';
 import { differences } from './same-sweep.ts';
-import { isAsExpected } from '../../framework/definitions/judge/result.ts';
+import { failedRoundsOf } from './only-failed.ts';
 import type { Runs } from '../runs.ts';
 import { isChanged } from './drift.ts';
 
@@ -42,9 +42,7 @@ export function earlierSweep(
 }
 
 function editedError(saved: StoredSweep): FileError {
-  const hasFailed = Array.from(StoredSweep.open(saved.path).results()).some(
-    (result) => !isAsExpected(result) || result.otherRuns?.some(({ failure }) => failure),
-  );
+  const hasFailed = failedRoundsOf(StoredSweep.open(saved.path)).length > 0;
   const check = ' To see whether its failures are gone, add --only-failed.';
   return new FileError(
     saved.path,

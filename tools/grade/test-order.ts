@@ -11,6 +11,9 @@ const SETUP_EVENTS = 200;
 /** Tests below this cost take no noticeable time, so their differences hardly matter. */
 const CHEAP_EVENTS = 800;
 
+/** A sweep runs each test of at most this many events once, before anything else. */
+const QUICK_EVENTS = 1000;
+
 /** The approximate number of runs in one seed of a search. */
 const RUNS_PER_SEARCH = 115;
 
@@ -43,6 +46,11 @@ export function byPart(a: GradedTest, b: GradedTest): number {
 export interface Turn {
   readonly test: GradedTest;
   readonly index: number;
+}
+
+/** Returns true for the first run of a quick test, with which a sweep opens. */
+export function isOpening({ test, index }: Turn): boolean {
+  return index === 0 && costOf(test) <= SETUP_EVENTS + QUICK_EVENTS;
 }
 
 /**

@@ -46,6 +46,8 @@ export async function diffSweeps(
 /** @throws FileError if results may be missing, which a comparison would take for unchanged ones */
 function wholeResults(sweep: StoredSweep): RunResult[] {
   const results = [...sweep.results()];
+  if (results.length === 0 && sweep.summary?.isBailed === true)
+    throw new FileError(sweep.path, 'has no seed to compare, because --bail has stopped it before');
   if (sweep.summary?.seeds === results.length) return results;
   throw new FileError(
     sweep.path,

@@ -156,6 +156,7 @@ function requireSamePrograms({ path }: StoredSweep, result: RunResult, known: Pr
 /** Reports the results of a shard, and returns their number. Only `--bail` may leave some out. */
 function addShard(part: StoredSweep, progress: SweepProgress, programs: Programs): number {
   const before = progress.done;
+  progress.addOpening(part.opening()?.otherRuns);
   for (const result of part.results()) {
     requireSamePrograms(part, result, programs);
     progress.add(result);

@@ -63,6 +63,7 @@ async function withSweepReporter(
 /** Replays a saved sweep to a reporter as if it were running. */
 function reportStoredSweep(stored: StoredSweep, reporter: Reporter): SweepSummary {
   const progress = new SweepProgress(stored.header, reporter);
+  progress.addOpening(stored.opening()?.otherRuns);
   for (const result of stored.results()) progress.add(result);
   // A sweep without a summary was cut off, so treat it as interrupted.
   const { wallMs, drift, isBailed, isInterrupted = true } = stored.summary ?? {};

@@ -218,6 +218,15 @@ export class Workers {
     }
   }
 
+  /**
+   * Runs one seed of another fixture in the first worker.
+   * @throws WorkerError if the seed cannot be run
+   * @throws WorkersClosed
+   */
+  runOther(spec: FixtureSpec, seed: string): Promise<RunResult> {
+    return this.runSeed(0, spec, seed);
+  }
+
   /** Terminates all workers immediately, even if they are busy. */
   async close(): Promise<void> {
     this.isClosed = true;
@@ -249,14 +258,17 @@ export class Workers {
   ): Promise<SeedsDone> {
     const done = await this.runSeeds(at, this.opened!.spec, seeds);
     if (followUp === undefined) return done;
-    const run = async (spec: FixtureSpec, seed: string): Promise<RunResult> => {
-      const { results, error } = await this.runSeeds(at, spec, [seed]);
-      if (error !== undefined) throw error;
-      return results[0]!;
-    };
+    const run = (spec: FixtureSpec, seed: string): Promise<RunResult> =>
+      this.runSeed(at, spec, seed);
     const results: RunResult[] = [];
     for (const result of done.results) results.push(await followUp(result, run));
     return { ...done, results };
+  }
+
+  private async runSeed(at: number, spec: FixtureSpec, seed: string): Promise<RunResult> {
+    const { results, error } = await this.runSeeds(at, spec, [seed]);
+    if (error !== undefined) throw error;
+    return results[0]!;
   }
 
   /**
