@@ -59,8 +59,8 @@ export function Result({ ide }: Props): VNode {
       ))}
       {unsupported.length > 0 && (
         <p class="dim small">
-          Not run in this page: {unsupported.length} of the lab's tests. They measure memory, which
-          a browser does not reveal. To run them, export your project and use the command.
+          Not run in this page: {unsupported.length} of the lab's tests, because a browser does not
+          reveal the use of memory. To run all tests, export your project and use the command.
         </p>
       )}
       {isFullLab(unit) && (
@@ -268,7 +268,11 @@ function StoredFailure({ ide, test, seed }: Props & { test: string; seed: string
       <h2>
         {test} fails <span class="dim">seed {seed}</span>
       </h2>
-      {info && <p>{info.description}</p>}
+      {info && (
+        <p>
+          <b>The test:</b> {info.description}.
+        </p>
+      )}
       {!isOutdated(data, state, state.unit) && (
         <p class="actions">
           <button type="button" onClick={() => void ide.runs.runOne({ test, seed })}>

@@ -4,7 +4,7 @@ import type { LabScore } from '../reports.ts';
 /** Shows a lab's score, and how it relates to that of the command. */
 export function ScoreCard({ lab, score }: { lab: number; score: LabScore }): VNode {
   const { parts, caps, notRun, bestScore } = score;
-  const command = <code>grade --lab {lab}</code>;
+  const command = <code style={{ whiteSpace: 'nowrap' }}>grade --lab {lab}</code>;
   const shares = parts.map((one) => `${one.part}: ${one.counted} of ${one.tests}`).join(', ');
   return (
     <div class="card score">
