@@ -14,12 +14,14 @@ const SOURCES = `{tools/test-support,${folders()
 /** The folders whose quick tests `npm test` runs. */
 const CORE = '{sim,porcupine-ts,raft,kvsrv,mapreduce,shardkv,scenarios}';
 const GENERATED = [...configDefaults.exclude, '**/.*/**', '**/dist/**', 'dist-*/**'];
+/** The packages inside this one. That of the course page only lists its libraries. */
 const nestedProjects = globSync('*/**/package.json', {
   cwd: import.meta.dirname,
   exclude: (path) => /^(node_modules|dist)$/.test(basename(path)),
-}).map(
-  (file) => `${normalizePath(dirname(file)).replaceAll(/[()[\]{}*?|!+@]/g, String.raw`\$&`)}/**`,
-);
+})
+  .map((file) => normalizePath(dirname(file)))
+  .filter((folder) => folder !== 'tools/ide')
+  .map((folder) => `${folder.replaceAll(/[()[\]{}*?|!+@]/g, String.raw`\$&`)}/**`);
 
 /** The files that are not quick tests. */
 const notQuick = [
