@@ -50,7 +50,14 @@ test('work that version 0.7.0 has saved opens whole, and is not changed by that'
     ['First exercise passes', '/** Lab 2: '],
   ]);
   expect([onReference, place]).toEqual([[4], '4B']);
-  expect(work.results().map(({ unit }) => unit)).toEqual([...'12345', 'first-exercise']);
+  expect(work.results().map(({ unit }) => unit)).toEqual([
+    '1',
+    '2',
+    '3',
+    '4',
+    '5',
+    'first-exercise',
+  ]);
   expect(work.results().at(-1)!.report.parts['first-exercise']!.state).toBe('done');
   expect(Object.entries(storage)).toEqual(Object.entries(sample));
 });
