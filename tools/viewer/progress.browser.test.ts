@@ -64,9 +64,30 @@ describePages('the progress in lessons', (pages) => {
   test("does not include the solution in somebody else's link", async () => {
     const link = await sharedFragment(await solveChallenge(await newProfile()));
     const profile = await newProfile();
-    await (await openTab(profile, link)).locator('.outcome.solved').waitFor();
+    const page = await openTab(profile, link);
+    await waitForText(page, '[data-outcome=solved]', 'they earn no progress');
+    // A step makes the page write its own address.
+    const opened = page.url();
+    await clickButton(page, 'Step back');
+    await page.waitForURL((url) => url.href !== opened);
+    await page.reload();
+    await clickButton(page, 'Skip to the result');
+    await waitForText(page, '[data-outcome=solved]', 'they earn no progress');
 
     expect(await listOf(profile)).not.toContain('Solved');
+  });
+
+  test("includes a solution whose moves are the user's own from before a reload", async () => {
+    const profile = await newProfile();
+    const page = await solveChallenge(profile);
+    await page.waitForURL(/run=/);
+    // This challenge has a single move, so the attempt has been graded before the reload too.
+    await page.evaluate('localStorage.clear()');
+    await page.reload();
+    await page.getByLabel('Position in the run').press('End');
+    await page.locator('.outcome.solved').waitFor();
+
+    expect(await listOf(profile)).toContain('Solved');
   });
 
   test("does not include the challenge's solution after one more move", async () => {

@@ -1,5 +1,6 @@
 import type { VNode } from 'preact';
 import { useStore } from '../app/hooks.ts';
+import { isSameSpec } from '../play/activity.ts';
 import { isFailure, SEED_BATCH, trySeeds } from '../play/seed-search.ts';
 import type { Session } from '../play/session.ts';
 import { withSeed } from '../play/spec-changes.ts';
@@ -43,6 +44,13 @@ export function Seeds({ session }: { readonly session: Session }): VNode {
           </button>
         )}
       </p>
+      {!isSameSpec(spec, withSeed(spec, spec.seed)) && (
+        <p class="fine-print">
+          {spec.plan === undefined
+            ? 'Seeds run without the changes to single messages and to random faults.'
+            : 'This run has a plan of its own, such as a shrunk one. Each seed draws a new plan.'}
+        </p>
+      )}
       {seeds.length > 0 && (
         <>
           <p role="status" class="dim">

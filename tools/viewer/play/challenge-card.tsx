@@ -86,12 +86,18 @@ export function ChallengeCard({ session, activity }: CardProps): VNode {
 }
 
 /** Shows the outcome of an attempt. After a failed one, it lists what did and did not happen. */
-function Verdict({ activity: { lesson, outcome, reached = [], showsSolution } }: CardProps): VNode {
+function Verdict({ activity }: CardProps): VNode {
+  const { lesson, outcome, reached = [], showsSolution, isBorrowed } = activity;
   const { milestones = [], debrief } = lesson.challenge!;
   if (outcome === 'solved') {
     return (
       <>
         {showsSolution !== true && <p class="outcome solved">{OUTCOMES.solved}</p>}
+        {isBorrowed === true && (
+          <p class="fine-print">
+            Some of these moves come from a link or from the solution, so they earn no progress.
+          </p>
+        )}
         <p>{debrief}</p>
       </>
     );

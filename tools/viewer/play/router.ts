@@ -26,6 +26,9 @@ const URL_DELAY_MS = 150;
 /** The parameters that choose a place within a run. */
 const CURSOR_KEYS = new Set(['t', 'view', 'event', 'code']);
 
+/** The state of a history entry whose run is the user's own work. A followed link has none. */
+const OWN_ENTRY = 'own';
+
 export class Router {
   private readonly session: Session;
   /** The number of {@link open} calls in progress. The URL is not updated while there are any. */
@@ -134,10 +137,12 @@ export class Router {
     const address = await this.placeAddress();
     const [place, url] = [formatAddress(address), this.urlOf(address)];
     if (this.opening > 0 || state.isBusy || state !== this.session.state) return;
+    const { activity } = state;
+    const entry = activity.kind === 'free' || activity.isBorrowed === true ? null : OWN_ENTRY;
     // Replace the history entry when embedded in a frame, because new entries would take over the
     // Back button of the surrounding page.
-    if (place === this.place || window.parent !== window) history.replaceState(null, '', url);
-    else history.pushState(null, '', url);
+    if (place === this.place || window.parent !== window) history.replaceState(entry, '', url);
+    else history.pushState(entry, '', url);
     this.place = place;
   }
 
@@ -215,7 +220,8 @@ export class Router {
     const hasStop = lesson.steps[index]?.slider?.stops[stop] !== undefined;
     if (address.stop !== undefined && !hasStop)
       problems.push(`This step has no slider position "${address.stop}".`);
-    const from = { stop: hasStop ? stop : undefined, isBorrowed: address.t !== undefined };
+    const isBorrowed = address.t !== undefined && history.state !== OWN_ENTRY;
+    const from = { stop: hasStop ? stop : undefined, isBorrowed };
     return await openStep(session, lesson, Math.max(index, 0), from);
   }
 
@@ -228,7 +234,8 @@ export class Router {
     try {
       const shared = await decodeRun(encoded);
       const kept = hasActivity ? session.activityWith(shared.wish) : FREE_PLAY;
-      const activity = kept.kind === 'challenge' ? { ...kept, isBorrowed: true } : kept;
+      const isBorrowed = history.state !== OWN_ENTRY;
+      const activity = kept.kind === 'challenge' ? { ...kept, isBorrowed } : kept;
       // Messages that a lesson itself changes are not the user's moves.
       const isPrepared = hasActivity && session.state.spec.edits?.messages !== undefined;
       const spec = isPrepared ? shared.wish : withMessagesAsMoves(shared.wish);

@@ -107,6 +107,19 @@ test('a planned fault can be moved or removed, and another seed discards such mo
   expect(withSeed(later, '2')).toEqual({ ...spec, seed: '2' });
 });
 
+test("another seed keeps the change to an option's fault, unless it is random", async () => {
+  const settings = { partition: ['leader@1s..2s'], crash: ['random'], time: ['3s'] };
+  const experiment = { name: 'raft', settings, params: {}, world: {} };
+  const spec: RunSpec = { scenario: 'raft/chaos-3', seed: '1', experiment };
+  const { faults } = (await record(spec)).drawn;
+  const moves = faults.map(({ id, atMs }): Move => ({ do: 'remove', fault: id, atMs }));
+
+  expect(faults.map(({ kind }) => kind)).toContain('crash');
+  expect(withSeed({ ...spec, moves }, '2').moves).toEqual([
+    { do: 'remove', fault: 'partition leader@1s..2s', atMs: 1000 },
+  ]);
+});
+
 describe('a fault that was added and then rescheduled', () => {
   const moves: Move[] = [
     { do: 'drop', from: 's0', to: 's1', type: 'RequestVote', n: 0 },

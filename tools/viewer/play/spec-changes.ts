@@ -36,15 +36,15 @@ export function withoutMoves(
 }
 
 /**
- * Changes the seed. Keeps the faults that the user added, but drops changes to single messages and
- * to the old seed's faults, because the new run does not have those.
+ * Changes the seed. Drops the changes to single messages and to the faults that were drawn from the
+ * old seed, because the new run does not have those.
  */
 export function withSeed({ edits, plan: _plan, ...spec }: RunSpec, seed: string): RunSpec {
   const { withoutFaults, clients } = edits ?? {};
   const faults = edits?.faults?.filter(({ id }) => isUserFault(id));
   return withoutMoves(
     { ...spec, seed, ...(edits && { edits: { withoutFaults, clients, faults } }) },
-    (move) => isMessageMove(move) || (isFaultMove(move) && !isUserFault(move.fault)),
+    (move) => isMessageMove(move) || (isFaultMove(move) && isDrawnFault(spec, move.fault)),
   );
 }
 
@@ -89,6 +89,16 @@ function moveOf({ link, type, n, fate }: MessageOverride): MessageMove | undefin
   if (fate === 'drop' || fate === 'duplicate') return { do: fate, from, to, type, n };
   if (fate.and !== undefined || !Number.isInteger(fate.delayUs)) return undefined;
   return { do: 'delay', from, to, type, n, delayMs: fate.delayUs / 1000 };
+}
+
+/**
+ * Returns false for a fault that every seed has. The ID of an option's fault starts with the name
+ * of that option, and ends with a number such as `#2` if the fault is one of several random ones.
+ */
+function isDrawnFault({ experiment }: RunSpec, id: string): boolean {
+  const { settings = {}, faults = [] } = experiment ?? {};
+  const isOfOption = Object.hasOwn(settings, id.split(' ')[0]!) && !/ #\d+$/.test(id);
+  return !isUserFault(id) && !isOfOption && faults.every((listed) => listed.id !== id);
 }
 
 function isUserFault(id: string): boolean {
