@@ -84,6 +84,8 @@ export interface DeliveredMessage {
 export interface ClientOperation {
   readonly client: string;
   readonly input: unknown;
+  /** The call in its system's words, such as `scan("k")`, if the scenario has given it a label. */
+  readonly label?: string | undefined;
   readonly fromMs: number;
   /** The time at which the operation returned. Undefined while it is pending. */
   readonly untilMs?: number | undefined;

@@ -13,7 +13,8 @@ import {
   type NodeState,
   type Panel,
 } from '../../framework/authoring/index.ts';
-import { callText } from '../../framework/common/value-text.ts';
+import { callText, valueText } from '../../framework/common/value-text.ts';
+import type { ClientOperation } from '../../framework/pack/cluster-state.ts';
 
 /** Returns a client that performs operations such as `put k0`, with a pause after each. */
 export function scriptedClient(
@@ -58,8 +59,13 @@ export function clientLook(
   };
 }
 
-function resultCell(output: unknown): DataCell {
-  const { err = 'OK', value } = (output ?? {}) as { err?: string; value?: string };
+/** The maximum length of the result of a declared operation, in characters. */
+const RESULT_ROOM = 80;
+
+function resultCell({ label, output }: ClientOperation): DataCell {
+  const { err = 'OK', value, version: _, ...rest } = (output ?? {}) as Record<string, string>;
+  // A declared operation may return any value, which is neither good nor bad.
+  if (label !== undefined || Object.keys(rest).length > 0) return valueText(output, RESULT_ROOM);
   const text = err === 'OK' && value !== undefined ? `"${value}"` : err;
   return { text, tone: err === 'OK' ? 'good' : err === 'ErrVersion' ? 'bad' : 'warn' };
 }
@@ -73,9 +79,12 @@ export const operationsPanel: Panel<object> = {
     rows: operations
       .filter(({ client }) => clients.some(({ id }) => id === client))
       .slice(-5)
-      .map(({ client, input, untilMs, output }) => ({
-        id: client,
-        cells: [callText(input), untilMs === undefined ? 'pending' : resultCell(output)],
+      .map((one) => ({
+        id: one.client,
+        cells: [
+          one.label ?? callText(one.input),
+          one.untilMs === undefined ? 'pending' : resultCell(one),
+        ],
       })),
   }),
 };

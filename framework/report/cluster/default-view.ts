@@ -117,10 +117,10 @@ const operationsPanel: Panel = {
   caption: "To see a server's state here instead, pass it to env.show.",
   read: ({ operations }) => ({
     columns: ['client', 'operation', 'result'],
-    rows: operations.slice(-MAX_ROWS).map(({ client, input, untilMs, output }) => ({
+    rows: operations.slice(-MAX_ROWS).map(({ client, input, label, untilMs, output }) => ({
       id: client,
       cells: [
-        callText(input, cellText),
+        label ?? callText(input, cellText),
         untilMs === undefined ? 'pending' : cellText(output) || 'done',
       ],
     })),

@@ -195,7 +195,8 @@ export class ReplayedState implements ClusterState {
     if (status !== this.node(node).status) touch(node).status = status;
     if (kind === 'state') this.noteUpdate(touch(node), payload as Fields);
     if (kind === 'invocation') {
-      this.started.push({ client: touch(node).id, input: payload, fromMs: this.nowMs });
+      const { label } = this.recording.history[this.started.length] ?? {};
+      this.started.push({ client: touch(node).id, input: payload, label, fromMs: this.nowMs });
     }
   }
 }
