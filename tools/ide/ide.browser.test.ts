@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseSettings } from '../../framework/definitions/define/params.ts';
 import { scenarioNamed, Registry } from '../../framework/pack/registry.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
+import { run } from '../../cli/testing/built-command.ts';
 import { gradedTests } from '../grade/grading.ts';
 import { layersOf } from '../../scenarios/solution-exports.ts';
 import type { SentFailure } from '../../framework/definitions/files/sent-failure-file.ts';
@@ -16,6 +17,7 @@ import { labPacks } from '../../scenarios/labs.ts';
 import { userModules } from '../../scenarios/node-user-modules.ts';
 import { problemsIn } from '../viewer/testing/node-axe.ts';
 import { describePages } from '../viewer/testing/node-pages.ts';
+import { expectSameParts } from '../viewer/testing/report-parts.ts';
 import { DATA_ID, type PageData } from './page-data.ts';
 import {
   example,
@@ -36,6 +38,12 @@ const BOX_OFFICE = `export function makeBoxOffice(seats: number, charge: Functio
     return true;
   };
   return { sell };
+}`;
+
+const ASK_IN_TURN = `export async function askAll(peers: any[]) {
+  const names = [];
+  for (const peer of peers) names.push(await peer.call('name', null));
+  return names;
 }`;
 
 const GRADES_LAB = { meta: { budget: [1_650_000, 'the command grades all of lab 2'] } } as const;
@@ -167,6 +175,20 @@ describePages('the page of the labs', (pages) => {
     await page.frameLocator('iframe').getByText('This run passes').waitFor();
   });
 
+  test("a sequential loop has the command's report, in the order of time", async () => {
+    await page.getByRole('link', { name: /^0A, / }).click();
+    await button('0a-tasks.ts').waitFor();
+    await replaceCode(page, ASK_IN_TURN);
+    await expectResult('What happened');
+    writeFileSync(join(folder, '0a-tasks.ts'), ASK_IN_TURN);
+    const { out } = await run('run tasks/ask-all --impl 0a-tasks.ts', { cwd: folder });
+
+    await expectSameParts(page.locator('.report'), out);
+    expect(await page.locator('.report .timeline').innerText()).toMatch(
+      /^[^\d]*from 0\.001 until 0\.1\d\d, these steps repeat[^]*\n0\.19\d\s+s3 /,
+    );
+  });
+
   test('a sleep without await is explained, and a run that hangs keeps its output', async () => {
     await page.getByRole('link', { name: /^0H, / }).click();
     await button('0h-at-least-once.ts').waitFor();
@@ -180,7 +202,7 @@ describePages('the page of the labs', (pages) => {
     await expectResult('before the error');
 
     await replaceCode(page, callerThat('for (;;) await env.sleep(5000);'));
-    await expectResult('call was called at 0.000 s and has not returned: 0h-at-least-once.ts:2');
+    await expectResult('Polling: client in call 0h-at-least-once.ts:2');
 
     await replaceCode(
       page,
@@ -229,6 +251,22 @@ describePages('the page of the labs', (pages) => {
     await button('lib/index.ts').click();
     await button('Delete lib/index.ts').click();
     expect(await storedFile(page, 'lib/index.ts')).toBeNull();
+  });
+
+  test('the workers of a job that never ends have the lines at which they poll', async () => {
+    await page.getByRole('link', { name: /^1, / }).click();
+    await button('mapreduce.ts').click();
+    const code = example('mapreduce').replace("await this.report('reduce', task, attempt);", '');
+    await replaceCode(page, code);
+    await expectResult('Polling: ');
+    const [ask, sleep] = ["call('ask'", 'env.sleep(100)'].map(
+      (text) => code.slice(0, code.indexOf(text)).split('\n').length,
+    );
+
+    const loops = page.locator('.is-loops');
+    expect(await loops.innerText()).toBe(`Polling: w0 w1 w2 in run mapreduce.ts:${ask},${sleep}`);
+    await loops.getByRole('link').last().click();
+    await page.locator('.cm-focused .cm-activeLineGutter', { hasText: `${sleep}` }).waitFor();
   });
 
   test(

@@ -1,4 +1,5 @@
 /** Runs the body of `withCluster`, and notices the misuses that would make it hang or pass. */
+import { isAbsolute, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { describeThrown } from '../../sim/index.ts';
 import { UsageError } from '../../framework/common/usage-error.ts';
@@ -13,6 +14,8 @@ import {
   type Session,
 } from '../../scenarios/driven/session.ts';
 import { libraryAssertions } from '../../framework/harness/run/library-assertions.ts';
+import { stackFrames } from '../../framework/definitions/judge/stack-frames.ts';
+import { isOwn, pathOf } from './node-origin.ts';
 import { WatchedCall } from './watched-promise.ts';
 
 /** The reason of a run whose body has returned false, which fails a property of fast-check. */
@@ -38,6 +41,14 @@ function isSkip(error: unknown): boolean {
 function summaryOf(error: unknown): string {
   const text = stripVTControlCharacters(describeThrown(error).message);
   return shortenMiddle(text.replaceAll(/\s*\n\s*/g, ' ').trim(), 300);
+}
+
+/** Returns the innermost line of the user's files in an error's stack, such as `a.test.ts:12`. */
+function placeOf(error: unknown): string | undefined {
+  const own = stackFrames(describeThrown(error).stack ?? '')
+    .map(({ path, line }) => ({ file: pathOf(path), line }))
+    .find(({ file }) => isAbsolute(file) && !isOwn(file) && !/[/\\]node_modules[/\\]/.test(file));
+  return own && `${relative('.', own.file).replaceAll('\\', '/')}:${own.line}`;
 }
 
 /** Drives a cluster with the body of a test. */
@@ -121,7 +132,10 @@ export class ClusterBody<T> implements Driver {
     } else if ('error' in ending) {
       const isFailure = !isSkip(ending.error) && !(ending.error instanceof UsageError);
       const message = summaryOf(ending.error);
-      session.invoke(END, [isFailure ? `the test threw: ${message}` : null]);
+      session.invoke(
+        END,
+        isFailure ? [`the test threw: ${message}`, placeOf(ending.error)] : [null],
+      );
     } else if (ending.value === false) session.invoke(END, [RETURNED_FALSE]);
     else this.finish();
   }

@@ -1,4 +1,5 @@
 /** Makes a test that imports a clone's dist/ run the clone's sources as they are now. */
+import { performance } from 'node:perf_hooks';
 import { statSync } from 'node:fs';
 import type * as inspector from 'node:inspector';
 import { createRequire } from 'node:module';

@@ -48,7 +48,8 @@ import { planSize, type PlanSize } from '../../../framework/harness/shrink/plan-
 import { shrinkingText } from '../../../framework/report/text/smaller-run.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
 import { withoutLatest } from '../../options/last-report.ts';
-import { invariantCode } from './invariant-code.ts';
+import { failureFacts } from '../../../framework/report/store/node-explained-failure.ts';
+import { checkCode } from './check-code.ts';
 import { parseWindow, runForPage } from './window.ts';
 
 export interface ViewCommandOptions extends SubjectOptions {
@@ -132,7 +133,7 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     const shrunk = await other(SHRUNK);
     const original = shrunk === undefined ? await other(UNSHRUNK) : withSaved(report);
     // Only the run on which the page opens is recorded, because the original may be much longer.
-    const withSource = await withCode(runs, withSaved(shrunk ?? report), options);
+    const withSource = await withCode(runs, withSaved(shrunk ?? report), file, options);
     if (withSource === undefined || interrupted.aborted) return ExitCode.interrupted;
     const shown = judgedAlone(found, withSource);
     if (original !== undefined) {
@@ -171,34 +172,40 @@ function originalOf(shrunk: PageReport, run: JobReport, plan: string, { info }: 
   const command = `npx faultlab view ${quoted(plan)}`;
   const reason = `only the shrunk run was recorded. Run "${command}" to see it`;
   const hasSource = (shrunk.recording?.events.length ?? 0) > 0;
-  const invariant = shrunk.invariant && invariantCode(info, run.result);
-  return { ...(hasSource ? withoutRecording(run, reason) : run), invariant };
+  const code = shrunk.checkCode && checkCode(info, run.result, plan);
+  return { ...(hasSource ? withoutRecording(run, reason) : run), checkCode: code };
 }
 
 /** Adds the code that a page shows, unless `--no-source` is given. Undefined if interrupted. */
 async function withCode(
   runs: Runs,
   report: JobReport,
+  planFile: string | undefined,
   { source }: ViewCommandOptions,
 ): Promise<PageReport | undefined> {
   if (source === false) return report;
   const recorded = await withRecording(runs, report);
-  return recorded && { ...recorded, invariant: invariantCode(runs.info, report.result) };
+  return recorded && { ...recorded, checkCode: checkCode(runs.info, report.result, planFile) };
 }
 
 /**
- * Repeats a run with the user's code recorded. If that fails, it returns the first run, and prints
- * the reason. Returns undefined if interrupted.
+ * Repeats a run with the user's code recorded, and adds the report of a stall. If the recording
+ * fails, it returns the first run, and prints the reason. Returns undefined if interrupted.
  */
 async function withRecording(runs: Runs, report: JobReport): Promise<JobReport | undefined> {
   // A run without a digest has hung or killed its worker, and would do so again.
   if (!showsCode(runs.info, report.result) || report.result.digest === '') return report;
-  const recorded = report.picture?.window
+  const isPart = report.picture?.window !== undefined;
+  const recorded = isPart
     ? 'it draws only a part of the run'
     : await recordRun(runs, report, recordedForPage(report));
-  if (typeof recorded !== 'string') return recorded;
+  // The report of a stall describes an early round of its loop, and the page must say the same.
+  const { result, plan } = report;
+  const { explanation, taskDump } =
+    result.class === 'liveness' ? await failureFacts(runs, isPart ? { result, plan } : report) : {};
+  if (typeof recorded !== 'string') return recorded && { ...recorded, explanation, taskDump };
   warn(`The page has no source code: ${recorded}.`);
-  return withoutRecording(report, recorded);
+  return { ...withoutRecording(report, recorded), explanation, taskDump };
 }
 
 /**
@@ -242,7 +249,7 @@ function writePage(page: ViewedRun, out: string, options: ViewCommandOptions): v
   writeFile(out, html);
   const { scenario: name, seed, verdict } = report.result;
   const bytes = Buffer.byteLength(html);
-  const hasLines = (report.recording?.events.length ?? 0) > 0 || report.invariant !== undefined;
+  const hasLines = (report.recording?.events.length ?? 0) > 0 || report.checkCode !== undefined;
   const hasSource = hasLines || hasCompiledCode;
   if (options.json === true) {
     printJson({ format: 1, file: out, scenario: name, seed, verdict, bytes, hasSource });
@@ -362,7 +369,14 @@ function driftedPage(
     'and the linearization were not saved, so they are missing.';
   // The page offers no plan, because that would give the new run.
   const saved = { result, plan: undefined, history, trace: trace.toColumns(), spans: [] };
-  const shown = { ...report, ...saved, picture: undefined, recording: undefined };
+  const shown = {
+    ...report,
+    ...saved,
+    picture: undefined,
+    recording: undefined,
+    explanation: undefined,
+    taskDump: undefined,
+  };
   return pageOf(shown, options, {
     remarks: [remark, longLoopText({ ...saved, lastEvent }) ?? []].flat(),
   });

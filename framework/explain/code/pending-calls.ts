@@ -34,34 +34,7 @@ export function pendingCalls(
   isPart: boolean,
   isDeadlock: boolean,
 ): PendingCall[] {
-  const { index, recording } = graph;
-  const crashes = new Map(
-    index.events.flatMap(({ notes }) =>
-      notes.filter(({ kind }) => kind === 'crash').map(({ node, event }) => [node, event] as const),
-    ),
-  );
-  // The end of a wait may be missing from the part of a recording that was thinned out.
-  const isCertain = ({ event: { node, record } }: GraphStep): boolean =>
-    record.event > Math.max(crashes.get(node) ?? 0, recording.droppedUntil ?? 0);
-  const isWaiting = (call: GraphStep): boolean => {
-    const last = graph.siblingsOf(call).at(-1)!;
-    // A caller in Go blocks in the call itself, whereas one in JavaScript awaits the result.
-    const isGo = recording.files[call.site.file]!.path.endsWith('.go');
-    return isGo ? last === call && !call.site.text.startsWith('go ') : last.site.kind === 'wait';
-  };
-  const waits = graph.steps.filter(
-    (step) => step.site.kind === 'wait' && graph.siblingsOf(step).at(-1) === step,
-  );
-  const unsettled = (recording.unsettled ?? []).flatMap((id) => graph.step(id) ?? []);
-  const stacks = [...waits, ...unsettled].filter(isCertain).map((step) => {
-    const callers = graph.callersOf(step);
-    // A task outlives the call that has spawned it.
-    const end = callers.findIndex((caller) => !isWaiting(caller));
-    return [step, ...(end === -1 ? callers : callers.slice(0, end))];
-  });
-  const outer = new Set(stacks.flatMap((steps) => steps.slice(1).map(({ parent }) => parent)));
-  const calls = stacks
-    .filter(([step]) => !outer.has(step!.parent))
+  const calls = suspendedStacks(graph)
     .flatMap((steps) => {
       const entries = steps.map(({ parent }) => graph.step(parent));
       // A client may make its first call as it starts.
@@ -89,6 +62,37 @@ export function pendingCalls(
   const latest = new Map(history.map((line) => [line.client, isAwaited(line)]));
   const clients = waitingClients(graph, oldUntilUs(graph)).filter((id) => latest.get(id) ?? true);
   return describeCalls(graph, calls, clients, isPart);
+}
+
+/** Returns each wait that has not ended, and then the calls that await it, innermost first. */
+export function suspendedStacks(graph: DependencyGraph): GraphStep[][] {
+  const { index, recording } = graph;
+  const crashes = new Map(
+    index.events.flatMap(({ notes }) =>
+      notes.filter(({ kind }) => kind === 'crash').map(({ node, event }) => [node, event] as const),
+    ),
+  );
+  // The end of a wait may be missing from the part of a recording that was thinned out.
+  const isCertain = ({ event: { node, record } }: GraphStep): boolean =>
+    record.event > Math.max(crashes.get(node) ?? 0, recording.droppedUntil ?? 0);
+  const isWaiting = (call: GraphStep): boolean => {
+    const last = graph.siblingsOf(call).at(-1)!;
+    // A caller in Go blocks in the call itself, whereas one in JavaScript awaits the result.
+    const isGo = recording.files[call.site.file]!.path.endsWith('.go');
+    return isGo ? last === call && !call.site.text.startsWith('go ') : last.site.kind === 'wait';
+  };
+  const waits = graph.steps.filter(
+    (step) => step.site.kind === 'wait' && graph.siblingsOf(step).at(-1) === step,
+  );
+  const unsettled = (recording.unsettled ?? []).flatMap((id) => graph.step(id) ?? []);
+  const stacks = [...waits, ...unsettled].filter(isCertain).map((step) => {
+    const callers = graph.callersOf(step);
+    // A task outlives the call that has spawned it.
+    const end = callers.findIndex((caller) => !isWaiting(caller));
+    return [step, ...(end === -1 ? callers : callers.slice(0, end))];
+  });
+  const outer = new Set(stacks.flatMap((steps) => steps.slice(1).map(({ parent }) => parent)));
+  return stacks.filter(([step]) => !outer.has(step!.parent));
 }
 
 /** Returns a filter that drops a handler's own return if an inner one has put off its reply. */

@@ -1,5 +1,6 @@
 /** Decides whether a report, an answer or a page shows the code of a run. */
 import { isAsExpected, type FailureDetails } from '../../definitions/judge/result.ts';
+import { NO_RECORDING } from '../../definitions/recording/recording.ts';
 import type { FixtureInfo, JobReport } from './job.ts';
 
 /** The checks of the body of a user's property, which can fail although the lab is correct. */
@@ -33,7 +34,11 @@ export function showsCode(
 const QUOTED_CALL =
   /(?<=The expression evaluated to a falsy value):(\s|\\n)+.*(\n {2}(?! {2}at ).*)*/g;
 
-/** Removes the recorded code from a run, and the code that its errors quote. */
+const LEFT_OUT =
+  'because of --no-source, this page leaves out the code, its values, and any list of waiting ' +
+  'calls and tasks';
+
+/** Removes the recorded code and the tasks from a run, and the code that its errors quote. */
 export function withoutCode<R extends JobReport>(report: R): R {
   const { result, trace, history, picture } = report;
   // A node may catch an error, and send its message or show it in its state.
@@ -44,7 +49,9 @@ export function withoutCode<R extends JobReport>(report: R): R {
     trace: { ...trace, strings, payloads },
     history: unquoted(history),
     picture: unquoted(picture),
-    recording: undefined,
+    recording: { ...NO_RECORDING, problems: [LEFT_OUT] },
+    explanation: undefined,
+    taskDump: undefined,
   };
 }
 

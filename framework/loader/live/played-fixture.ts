@@ -1,5 +1,7 @@
 /** Runs a user's code for the playground. */
 import type { Plan, PlanCode } from '../../definitions/define/plan.ts';
+import { withoutLongLoop } from '../../definitions/recording/settled-event.ts';
+import { dumpStall } from '../../harness/job/dump-tasks.ts';
 import { recordRun, withoutRecording } from '../../harness/job/record-run.ts';
 import type { Job, JobReport } from '../../harness/job/job.ts';
 import { withoutCode } from '../../harness/job/shown-code.ts';
@@ -12,6 +14,8 @@ interface PlayOptions {
   readonly isScenarioFile: boolean;
   /** True to leave the source code and its recorded values out of a failed run. */
   readonly hidesSource?: boolean | undefined;
+  /** True if the platform can find the suspended tasks of this code. Default: false. */
+  readonly listsTasks?: boolean;
   /** The description of the code in the plan of each run. */
   readonly code: PlanCode;
 }
@@ -20,7 +24,7 @@ interface PlayOptions {
 export function playedFixture(
   fixture: ScenarioFixture,
   watch: () => JobWatch,
-  { isScenarioFile, hidesSource = false, code }: PlayOptions,
+  { isScenarioFile, hidesSource = false, listsTasks = false, code }: PlayOptions,
 ): LoadedCode {
   return {
     scenario: fixture.scenario,
@@ -41,9 +45,14 @@ export function playedFixture(
           )
         : report;
       const shown = typeof recorded === 'string' ? withoutRecording(report, recorded) : recorded;
+      const hasTasks = listsTasks && isRecorded && report.result.class === 'liveness';
+      const taskDump = hasTasks
+        ? await dumpStall({ run }, withoutLongLoop({ ...report, plan }))
+        : undefined;
       // The functions of a user's view run next, and they may hang too.
       watch().judging();
-      return { ...(hidesSource ? withoutCode(shown!) : shown!), plan: { ...shown!.plan!, code } };
+      const whole = { ...shown!, taskDump, plan: { ...shown!.plan!, code } };
+      return hidesSource ? withoutCode(whole) : whole;
     },
   };
 }

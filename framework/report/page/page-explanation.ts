@@ -1,6 +1,6 @@
 /** Converts the timeline and the explanation of a failure to the form that a page stores. */
 import { explain } from '../../explain/code/explain.ts';
-import type { CallStack, Excerpt, Explanation } from '../../definitions/recording/explanation.ts';
+import type { Excerpt, Explanation } from '../../definitions/recording/explanation.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 import { describeThrown, Trace } from '../../../sim/index.ts';
 import {
@@ -11,6 +11,7 @@ import {
 } from '../../explain/timeline/timeline.ts';
 import { footnoteOf, withLines } from '../../explain/timeline/lines.ts';
 import { lastEventAt } from '../step/run-events.ts';
+import type { CodeFacts } from '../text/failure-parts.ts';
 import { namedValuesText } from '../trace/code-words.ts';
 
 /** A statement that the explanation quotes. */
@@ -28,9 +29,7 @@ export interface PageMoment extends TimelineLine {
   readonly code?: PageLine | undefined;
 }
 
-export interface PageExplanation {
-  readonly findings: readonly string[];
-  readonly stacks: readonly CallStack[];
+export interface PageExplanation extends CodeFacts {
   /** See {@link stallEventOf}. */
   readonly stallEvent?: number | undefined;
   /** The sentences that introduce the names in the timeline. Default: none. */
@@ -45,8 +44,6 @@ export interface PageExplanation {
 }
 
 const NONE: PageExplanation = {
-  findings: [],
-  stacks: [],
   moments: [],
   states: [],
   trail: [],
@@ -66,14 +63,16 @@ export function stallEventOf(report: JobReport): number | undefined {
 
 /** Explains a failed run. Never throws, because the page is useful without an explanation. */
 export function pageExplanation(report: JobReport): PageExplanation {
-  const { result } = report;
+  const { result, explanation, taskDump: tasks } = report;
+  const reported = { ...(typeof explanation === 'object' && factsOf(explanation)), tasks };
   if (result.verdict !== 'violation' && result.verdict !== 'crash') return NONE;
   // The causes of a failure may lie outside a window.
-  if (report.picture?.window) return NONE;
+  if (report.picture?.window) return { ...NONE, ...reported };
   try {
     const timeline = failureTimeline(report, { hiddenLines: HIDDEN_LINES });
     const { lines, states, introductions } = timeline;
-    const { findings, stacks, excerpts, trail } = explainCode(report);
+    const own = explainCode(report);
+    const { excerpts = [], trail = [] } = own;
     const hasLoop = lines.some(({ startsLoop }) => startsLoop);
     const stallEvent = hasLoop ? stallEventOf(report) : undefined;
     const statements = excerpts.map(excerptMoment);
@@ -83,8 +82,8 @@ export function pageExplanation(report: JobReport): PageExplanation {
       statements.filter((one) => !late.includes(one)),
     ).concat(late);
     return {
-      findings,
-      stacks,
+      ...factsOf(own),
+      ...reported,
       stallEvent,
       introductions,
       moments,
@@ -99,11 +98,13 @@ export function pageExplanation(report: JobReport): PageExplanation {
 }
 
 /** The playground's worker records no code, so its build drops the call of `explain`. */
-function explainCode(
-  report: JobReport,
-): Pick<Explanation, 'findings' | 'stacks' | 'excerpts' | 'trail'> {
-  if (report.recording) return explain({ ...report, trace: Trace.from(report.trace) });
-  return { findings: [], stacks: [], excerpts: [], trail: [] };
+function explainCode(report: JobReport): Partial<Explanation> {
+  return report.recording ? explain({ ...report, trace: Trace.from(report.trace) }) : {};
+}
+
+function factsOf(explanation: Partial<Explanation>): CodeFacts {
+  const { excerpts: _excerpts, trail: _trail, ...facts } = explanation;
+  return facts;
 }
 
 function excerptMoment({ event, step, remark, path, line, within, lines }: Excerpt): PageMoment {

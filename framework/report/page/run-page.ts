@@ -44,8 +44,8 @@ const MAX_PAYLOAD_LENGTH = 16_384;
 /** Maximum length of a message label in a page, in characters. */
 const MAX_LABEL_LENGTH = 300;
 
-/** A run, and the source of the invariant that it has violated. */
-export type PageReport = JobReport & Pick<RunAbout, 'invariant'>;
+/** A run, and the source of the user's check that it has failed. */
+export type PageReport = JobReport & Pick<RunAbout, 'checkCode'>;
 
 export interface RunPageOptions extends Pick<RunAbout, 'whyReadOnly' | 'version' | 'shrinking'> {
   /** For a shrunk run, the data of the original run's page. */
@@ -97,7 +97,7 @@ export function runPage(
     explanation,
     version,
     shrinking,
-    invariant: report.invariant,
+    checkCode: report.checkCode,
   };
   const shown = new Set(views.map((view) => ('name' in view ? view.name : view.kind)));
   const revealed = told.filter(({ view }) => shown.has(view) || view === TEST_STEPS);

@@ -41,12 +41,14 @@ export interface RunAbout {
   readonly version?: 'shrunk' | 'original' | undefined;
   /** For a shrunk run, the report's sentence on what shrinking has changed. */
   readonly shrinking?: string | undefined;
-  /** The definition of the user's invariant that the run has violated. */
-  readonly invariant?: QuotedCode | undefined;
+  /** The user's invariant or assertion that the run has failed. */
+  readonly checkCode?: QuotedCode | undefined;
 }
 
 /** Consecutive lines of a source file. */
 export interface QuotedCode {
+  /** Says what the lines are, such as `the violated invariant`. */
+  readonly title: string;
   readonly path: string;
   /** The number of the first line. */
   readonly line: number;

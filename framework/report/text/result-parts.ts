@@ -50,7 +50,8 @@ function originParagraphs(stack: string, maxFrames: number): Paragraph[] {
 
 /** Returns the stack frames of the code under test, without the simulator's frames. */
 export function stackParagraphs(stack: string, at: string = 'at '): Paragraph[] {
-  const frames = stack.split('\n').filter((line) => /^\s+(at|in) /.test(line));
+  // The frames of a page's own scripts say nothing to its reader.
+  const frames = stack.split('\n').filter((line) => /^\s+(at|in) (?!.*(blob|https?):)/.test(line));
   const own = frames.filter(
     (line) =>
       !/node:internal|(<faultlab>|faultlab\/dist)\/(framework\/)?nodejs\/|\/(sim|scenarios)\//.test(

@@ -1,4 +1,5 @@
 import type { VNode } from 'preact';
+import type { RunSpec } from '../../../framework/pack/run-spec.ts';
 import { useStore } from '../app/hooks.ts';
 import { isSameSpec } from '../play/activity.ts';
 import { isFailure, SEED_BATCH, trySeeds } from '../play/seed-search.ts';
@@ -44,13 +45,7 @@ export function Seeds({ session }: { readonly session: Session }): VNode {
           </button>
         )}
       </p>
-      {!isSameSpec(spec, withSeed(spec, spec.seed)) && (
-        <p class="fine-print">
-          {spec.plan === undefined
-            ? 'Seeds run without the changes to single messages and to random faults.'
-            : 'This run has a plan of its own, such as a shrunk one. Each seed draws a new plan.'}
-        </p>
-      )}
+      <Differences spec={spec} />
       {seeds.length > 0 && (
         <>
           <p role="status" class="dim">
@@ -76,5 +71,17 @@ export function Seeds({ session }: { readonly session: Session }): VNode {
         </>
       )}
     </>
+  );
+}
+
+/** Says which part of the run on screen the runs of the seeds lack, if any. */
+function Differences({ spec }: { readonly spec: RunSpec }): VNode | null {
+  if (isSameSpec(spec, withSeed(spec, spec.seed))) return null;
+  return (
+    <p class="fine-print">
+      {spec.plan === undefined
+        ? 'Seeds run without the changes to single messages and to random faults.'
+        : 'This run has a plan of its own, such as a shrunk one. Each seed draws a new plan.'}
+    </p>
   );
 }

@@ -152,5 +152,5 @@ export class RecordedCode {
 
 /** Returns true if a page has any source code to show. */
 export function hasSource({ recording, about }: RunData): boolean {
-  return recording.events.length > 0 || about.invariant !== undefined;
+  return recording.events.length > 0 || about.checkCode !== undefined;
 }

@@ -1,5 +1,7 @@
 import { lowerBound } from '../../../framework/common/lists.ts';
+import { firstTarget } from '../model/code-links.ts';
 import type { PlacedMoment } from '../model/moments.ts';
+import type { CodeTarget } from '../model/recorded-code.ts';
 import type { RunModel } from '../model/run-model.ts';
 import { SHORTEST_US, toUs, wholeOf, within, type TimeWindow } from '../time/time-window.ts';
 import type { RunState } from './run-state.ts';
@@ -36,9 +38,9 @@ export function initialView(
 > {
   const { data, violation, operations } = model;
   const isConflict = (model.failure?.operations.size ?? 0) > 1;
-  const first = openingMoment(model);
+  const first = openingTarget(model);
   const step = first && (model.code.stepOf(first) ?? model.code.why.stepsAt(first.event).at(-1));
-  const opening = first?.record;
+  const opening = first && data.firstOf(first.event);
   const shown = opening ?? violation;
   return {
     model,
@@ -56,11 +58,18 @@ export function initialView(
 }
 
 /**
- * Returns the last line before a run has stalled, or else the statement of the excerpt. The page of
- * a user's invariant has neither, because it opens at that invariant.
+ * Returns the event and the line at which a failure opens: its excerpt, or else a line that its
+ * report names, or else the start of its stall. The user's own check takes precedence over all.
  */
-export function openingMoment({ moments, data }: RunModel): PlacedMoment | undefined {
-  if (data.about.invariant !== undefined) return undefined;
+export function openingTarget(model: RunModel): CodeTarget | undefined {
+  if (model.data.about.checkCode !== undefined) return undefined;
+  const moment = openingMoment(model);
+  return moment?.step === undefined ? firstTarget(model, moment) : moment;
+}
+
+/** Returns the last line before a run has stalled, or else the statement of the excerpt. */
+function openingMoment({ moments, data }: RunModel): PlacedMoment | undefined {
+  if (data.about.checkCode !== undefined) return undefined;
   const { stallEvent } = data.about.explanation;
   if (stallEvent === undefined) return moments.findLast(({ step }) => step !== undefined);
   const loop = moments.findIndex(({ startsLoop }) => startsLoop);

@@ -41,8 +41,8 @@ export function SourcePane({ app }: { readonly app: RunApp }): VNode | null {
   useEffect(() => {
     if (hasSource && !code.isEmpty) app.scrollToLane();
   }, [event, viewHeight]);
-  const { invariant, result } = model.data.about;
-  if (!hasSource || (code.isEmpty && invariant === undefined)) return null;
+  const { checkCode, result } = model.data.about;
+  if (!hasSource || (code.isEmpty && checkCode === undefined)) return null;
   const omitted = code.at(event).reduce((sum, one) => sum + one.omitted, 0);
   return (
     <section
@@ -52,7 +52,7 @@ export function SourcePane({ app }: { readonly app: RunApp }): VNode | null {
     >
       <ResizeHandle label="Height of the source" edge="top" onResize={setHeight} />
       <div class="source" ref={box} tabIndex={0} role="region" aria-label="Source code">
-        {invariant && <Invariant {...invariant} hasFailed={event === result.event} />}
+        {checkCode && <CheckCode {...checkCode} hasFailed={event === result.event} />}
         {ran.size === 0 && !code.isEmpty && <p class="source-note">{whyNoCode(app)}</p>}
         {omitted > 0 && (
           <p class="source-note">{omitted} steps in the middle of this event were not recorded.</p>
@@ -71,11 +71,19 @@ export function SourcePane({ app }: { readonly app: RunApp }): VNode | null {
   );
 }
 
-/** The definition of the violated invariant. The pane scrolls to it in the failing event. */
-function Invariant({ path, line, lines, hasFailed }: QuotedCode & { hasFailed: boolean }): VNode {
+/** The user's check that has failed. The pane scrolls to it in the failing event. */
+function CheckCode({
+  title,
+  path,
+  line,
+  lines,
+  hasFailed,
+}: QuotedCode & { hasFailed: boolean }): VNode {
   return (
     <div class="source-file">
-      <h2>{path}: the violated invariant</h2>
+      <h2>
+        {path}: {title}
+      </h2>
       {colouredLines(path, lines).map((pieces, i) => (
         <div key={i} class={hasFailed && i === 0 ? 'source-line is-first' : 'source-line'}>
           <span class="line-number">{line + i}</span>
