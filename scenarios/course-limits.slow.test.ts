@@ -7,7 +7,13 @@ import {
   type MakeKvClerk,
   type MakeReplicatedKvClerk,
 } from '../kvsrv/index.ts';
-import { makeRaft, makeRsm, type MakeRaft, type MakeRsm } from '../raft/index.ts';
+import {
+  makeRaft,
+  makeRsm,
+  type ApplyMessage,
+  type MakeRaft,
+  type MakeRsm,
+} from '../raft/index.ts';
 import {
   makeShardClerk,
   makeShardCtrler,
@@ -116,6 +122,22 @@ function appliesOnce(): object {
   return { makeRaft: Object.assign(make, { isSynchronous: true }) };
 }
 
+/** After index 15, a server delivers its snapshot of index 9, and the entries after it again. */
+const rollsBack: MakeRaft = Object.assign(
+  (...[env, peers, me, persister, apply]: Parameters<MakeRaft>) => {
+    const since: ApplyMessage[] = [];
+    return makeRaft(env, peers, me, persister, (message, taken) => {
+      if (message.index > 9) since.push(message);
+      if (message.index !== 15) return apply(message, taken);
+      void apply(message);
+      void apply({ kind: 'snapshot', index: 9, term: 1, snapshot: persister.readSnapshot()! });
+      for (const again of since.slice(0, -1)) void apply(again);
+      return apply(message, taken);
+    });
+  },
+  { isSynchronous: true },
+);
+
 const PASS = undefined;
 
 test.each<[scenario: string, code: string, failure: RegExp | undefined, layers: object]>([
@@ -127,6 +149,7 @@ test.each<[scenario: string, code: string, failure: RegExp | undefined, layers: 
     changedGets({ err: 'ErrNoKey' }),
   ],
   ['raft/persist-1', 'no replay after a restart', PASS, appliesOnce()],
+  ['raft/snapshot-basic', 'an outdated snapshot', PASS, { makeRaft: rollsBack }],
   ['rsm/leader-partition', 'a timeout of 1.2 s', /while it was partitioned/, submitGivesUp(1200)],
   ['rsm/leader-partition', 'a timeout of 5 s', PASS, submitGivesUp(5000)],
   ['kvraft/one-partition', 'a put that is 3 s late', PASS, latePut('15', 3001)],
@@ -147,6 +170,15 @@ test.each<[scenario: string, code: string, failure: RegExp | undefined, layers: 
 
   expect(result.reason ?? '').toMatch(failure ?? /^$/);
   expect(result.verdict).toBe(failure === undefined ? 'pass' : 'violation');
+});
+
+test.each([
+  ['raft/persist-1', appliesOnce()],
+  ['raft/snapshot-basic', { makeRaft: rollsBack }],
+])('with all rules, %s requires each entry once per incarnation', async (name, layers) => {
+  const { result } = await runScenario(registry.scenario(name), 1, { layers });
+
+  expect(result.verdict).toBe('violation');
 });
 
 test('a clerk need not return ErrMaybe if no message is lost', async () => {

@@ -129,6 +129,13 @@ const OUTPUT = 'the output equals the output of a sequential run';
 const LEAVES = 'no process exits before the job has finished';
 
 const cases: BrokenCase[] = [
+  ...['job-count', 'map-parallelism', 'reduce-parallelism'].map((name) => ({
+    broken: 'workers that commit empty files',
+    scenario: `mapreduce/${name}`,
+    layers: hollow,
+    params: { rules: 'course' },
+    check: "the output exists when the course's script reads it",
+  })),
   {
     broken: 'a worker that drops pairs',
     scenario: 'mapreduce/wc',

@@ -91,9 +91,9 @@ describePages('node state over time', (pages) => {
     await page.getByRole('button', { name: 'by owner' }).click();
     expect(await names(page)).toEqual(['group 1', 'group 2', 'in transit']);
     expect(await shards()).not.toContain('shard 11');
-    expect(await told(page, 'group 2')).toMatch(/^group 2: 6 of 12\s+shard 6, shard 7, /);
+    expect(await told(page, 'group 2')).toMatch(/^group 2: 6 of 12\s+shard 0, shard 1, /);
     await page.getByRole('button', { name: 'g1.s0', exact: true }).click();
-    expect(await told(page, 'serves')).toMatch(/^serves: 6 of 12\s+0, 1, 2, 3, 4, 5\s/);
+    expect(await told(page, 'serves')).toMatch(/^serves: 6 of 12\s+6, 7, 8, 9, 10, 11\s/);
   });
 
   test('fields are shown even if no view lists them', async () => {
