@@ -2,12 +2,12 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import type { Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseSettings } from '../../framework/definitions/define/params.ts';
 import { scenarioNamed, Registry } from '../../framework/pack/registry.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
-import { run } from '../../cli/testing/built-command.ts';
 import { gradedTests } from '../grade/grading.ts';
 import { layersOf } from '../../scenarios/solution-exports.ts';
 import type { SentFailure } from '../../framework/definitions/files/sent-failure-file.ts';
@@ -181,9 +181,10 @@ describePages('the page of the labs', (pages) => {
     await replaceCode(page, ASK_IN_TURN);
     await expectResult('What happened');
     writeFileSync(join(folder, '0a-tasks.ts'), ASK_IN_TURN);
-    const { out } = await run('run tasks/ask-all --impl 0a-tasks.ts', { cwd: folder });
+    const args = [packageFile('cli/faultlab.js'), 'run', 'tasks/ask-all', '--impl', '0a-tasks.ts'];
+    const { stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
 
-    await expectSameParts(page.locator('.report'), out);
+    await expectSameParts(page.locator('.report'), stripVTControlCharacters(stdout));
     expect(await page.locator('.report .timeline').innerText()).toMatch(
       /^[^\d]*from 0\.001 until 0\.1\d\d, these steps repeat[^]*\n0\.19\d\s+s3 /,
     );
@@ -258,7 +259,7 @@ describePages('the page of the labs', (pages) => {
     await button('mapreduce.ts').click();
     const code = example('mapreduce').replace("await this.report('reduce', task, attempt);", '');
     await replaceCode(page, code);
-    await expectResult('Polling: ');
+    await page.keyboard.press('Control+s');
     const [ask, sleep] = ["call('ask'", 'env.sleep(100)'].map(
       (text) => code.slice(0, code.indexOf(text)).split('\n').length,
     );
@@ -266,7 +267,8 @@ describePages('the page of the labs', (pages) => {
     const loops = page.locator('.is-loops');
     expect(await loops.innerText()).toBe(`Polling: w0 w1 w2 in run mapreduce.ts:${ask},${sleep}`);
     await loops.getByRole('link').last().click();
-    await page.locator('.cm-focused .cm-activeLineGutter', { hasText: `${sleep}` }).waitFor();
+    const cursorLine = (): Promise<string> => page.locator('.cm-activeLineGutter').innerText();
+    await expect.poll(cursorLine).toBe(String(sleep));
   });
 
   test(

@@ -70,7 +70,8 @@ test('a repeated request keeps its small fields, wherever they are', async () =>
   const request = { snapshot: 'x'.repeat(200), lastIncludedIndex: 9, lastIncludedTerm: 3, term: 3 };
   const { loop } = await stallOf((env) => env.call('a', 'get', request));
   expect(loop).toEqual([
-    'a receives get {lastIncludedIndex:9 lastIncludedTerm:3 term:3 …} from c: replies busy (100 times)',
+    'a receives get {lastIncludedIndex:9 lastIncludedTerm:3 term:3 …} from c: ' +
+      'replies busy (100 times)',
   ]);
 });
 
