@@ -33,6 +33,12 @@ test('a put that was rejected and applied has its functions and its starred step
   expect(out).not.toMatch(/in read, on /);
 });
 
+test('a put that is rejected only after the failing get has its functions too', async () => {
+  const out = await reportWith('late.ts', "end === 'unknown');", 'false);');
+
+  expect(out).toMatch(/'s get at .*'s put at /);
+});
+
 const CACHE = `import { defineScenario } from 'faultlab/scenarios';
 export default defineScenario({ name: 'cache', description: 'a restart', autoFaults: false,
   setup(t) {

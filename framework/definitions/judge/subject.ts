@@ -1,7 +1,7 @@
 /** Builds the subject of a failure: the data and the nodes that it is about. */
 import type { Subject } from '../../../sim/index.ts';
 import { isAwaited, type HistoryLine } from '../define/history.ts';
-import type { ViolationClass } from '../define/verdict.ts';
+import type { StoryLine, ViolationClass } from '../define/verdict.ts';
 
 /** One value of a subject, with the name of its field. */
 export type SubjectEntry = readonly [name: string, value: string | number];
@@ -44,6 +44,20 @@ export function subjectOfOperations(
   return subjectOfRecords(
     operations.flatMap(({ client, input, output }) => [{ client }, input, output]),
   );
+}
+
+/**
+ * Returns the event in which the last operation of a check's story has returned, or -1. That may
+ * follow the event of the failure, as when a get reads a value whose put is rejected later.
+ */
+export function lastEventOfStory(
+  story: readonly StoryLine[] = [],
+  lines: readonly HistoryLine[] = [],
+): number {
+  const eventOf = ({ who, timeUs }: StoryLine): number =>
+    lines.findLast(({ client, completedUs }) => client === who && completedUs === timeUs)?.event ??
+    -1;
+  return Math.max(-1, ...story.map(eventOf));
 }
 
 /** An operation that has been pending for this long counts as stuck, in µs. */

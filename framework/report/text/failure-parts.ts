@@ -59,12 +59,12 @@ export function failureParts(
   };
 }
 
-/** Returns the paragraphs that precede the excerpts: findings, replies and pending calls. */
+/** Returns the paragraphs that precede the excerpts: replies, findings and pending calls. */
 export function codeParagraphs(facts: CodeFacts): Paragraph[] {
   const { findings = [], replies = [], stacks = [] } = facts;
   return [
-    ...findings.map((finding) => paragraph('finding', finding)),
     ...replies.flatMap(replyParagraphs),
+    ...findings.map((finding) => paragraph('finding', finding)),
     ...stacks.flatMap(({ title, frames }) => {
       // A stack that was cut off is completed, because its title names the outermost function.
       const rest = frames.slice(FRAMES_MAX);
