@@ -26,6 +26,7 @@ import { openPlan } from '../framework/definitions/define/stored-plan.ts';
 import { makePlan } from '../framework/harness/run/make-plan.ts';
 import { runScenario } from '../tools/testing/run-scenario.ts';
 import { registry } from './testing/caught.ts';
+import type { CounterRequest } from './lab4-kvraft/counter.ts';
 
 type Change<T> = (own: T, env: Env) => Partial<T>;
 
@@ -179,6 +180,31 @@ test.each([
   const { result } = await runScenario(registry.scenario(name), 1, { layers });
 
   expect(result.verdict).toBe('violation');
+});
+
+test('with all rules, an isolated leader may give up 1 s after the others commit', async () => {
+  const incsMs: number[] = [];
+  const make: MakeRsm = (env, ...rest) => {
+    const { propose: _, ...own } = makeRsm(env, ...rest);
+    return {
+      ...own,
+      async submit(request) {
+        const { op } = request as CounterRequest;
+        if (op !== 'dec') {
+          const result = await own.submit(request);
+          if (op === 'inc' && result.err === 'OK') incsMs.push(env.now());
+          return result;
+        }
+        while (incsMs.length < 2) await env.sleep(100);
+        await env.sleep(Math.ceil(incsMs[1]! + 1001 - env.now()));
+        return { err: 'ErrWrongLeader', isMaybe: true };
+      },
+    };
+  };
+  const options = { layers: { makeRsm: make } };
+  const { result } = await runScenario(registry.scenario('rsm/leader-partition'), 1, options);
+
+  expect(result.reason).toBeUndefined();
 });
 
 test('a clerk need not return ErrMaybe if no message is lost', async () => {

@@ -222,9 +222,7 @@ async function leaderPartition(cluster: RsmCluster, t: Tester<unknown, unknown>)
   });
   await t.sleep(10);
   const value = await nextInc(cluster, 2, others);
-  // The pauses so far are multiples of typical timers. Without a random part, the healing would
-  // always fall at the same point of a server's cycle, which hides some races.
-  await t.sleep(MINORITY_MS + (isCourse ? 0 : t.world.streams.stream('script').below(100)));
+  await t.sleep(MINORITY_MS);
   // The course's test accepts errors here, as long as one request is still waiting.
   const early =
     isCourse && answers.length < MANY ? answers.filter((one) => one?.err === 'OK') : answers;
@@ -235,6 +233,9 @@ async function leaderPartition(cluster: RsmCluster, t: Tester<unknown, unknown>)
       `s${leader} returned ${valueText(early[0])} for a dec request while it was ` +
       'partitioned from all other servers',
   }));
+  // The pauses so far are multiples of typical timers. Without a random part, the healing would
+  // always fall at the same point of a server's cycle, which hides some races.
+  if (!isCourse) await t.sleep(t.world.streams.stream('script').below(100));
   replicas.heal();
   const isDone = await t.inTime(1000, Promise.all(decs));
   t.expectInTime('a deposed leader returns from all pending requests within 1 s', isDone, () => ({
