@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { sum } from '../../framework/common/sum.ts';
+import type { OtherRun } from '../../framework/harness/sweep/other-tests.ts';
 import { run, SHRINKING, type Outcome } from '../testing/built-command.ts';
 import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
@@ -44,10 +45,13 @@ async function failing(line: string, env = {}): Promise<Outcome & { runs: number
   return { ...outcome, runs: log().slice(start).trim().split('\n').map(Number) };
 }
 
-test('--bail runs a failing first seed, confirms it, and starts nothing else', async () => {
-  const { runs } = await failing('sweep kv --impl clerk.ts --bail --jobs 1 --json');
+test('--bail ends at the first failing run, confirms it, and starts nothing else', async () => {
+  const { out, runs } = await failing('sweep kv --impl clerk.ts --bail --jobs 1 --json');
+  const { otherRuns } = JSON.parse(out) as { otherRuns: OtherRun[] };
+  const events = otherRuns.map((one) => one.events);
 
-  expect(runs).toEqual([runs[0], runs[0]]);
+  expect(otherRuns.findIndex(({ failure }) => failure)).toBe(otherRuns.length - 1);
+  expect(runs).toEqual([...events, events.at(-1)]);
 });
 
 test('a rerun shrinks again only after an edit, or if the saved result is damaged', async () => {
