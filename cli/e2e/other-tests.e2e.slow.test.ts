@@ -16,6 +16,9 @@ const FILES = {
     import { kvServer, serverPorts, serverRules } from 'faultlab/kvsrv';
     function persist(...args) { try { serverPorts.persist(...args); } catch {} }
     export const makeKvServer = kvServer(serverRules, { ...serverPorts, persist });`,
+  'then-hangs.ts': `export { makeKvServer } from 'faultlab/kvsrv';
+    export const makeKvClerk = () => ({ get() { for (;;); }, put() { for (;;); } });
+    export function makeLock() { throw new Error('no lock'); }`,
   'stub-lock.ts': `${KV}import { NotImplemented } from 'faultlab/sim';
     export function makeLock() { throw new NotImplemented('2'); }`,
 };
@@ -118,6 +121,21 @@ test('the first failure is printed while the sweep runs, and Ctrl-C explains it'
     /^Seed \d+ of \S+ has failed\. The sweep continues[^]*^VIOLATION[^]*what happened[^]*rerun /m,
   );
   expect(code).toBe(130);
+});
+
+test('a failure is saved if Ctrl-C comes before the first seed', async () => {
+  const { child, done } = start('sweep kv --impl then-hangs.ts --jobs 1', { cwd });
+  child.stdout!.once('data', () => child.kill('SIGINT'));
+  await done;
+  const { summary } = await linesOf('report show .faultlab/kv/chaos/sweep.jsonl');
+
+  expect(summary).toMatchObject({ seeds: 0, failures: 1, isInterrupted: true });
+});
+
+test('a seed runs even if the tests before it have used up --duration', async () => {
+  const { summary } = await linesOf('sweep kv --duration 0.001ms --jobs 1');
+
+  expect(summary).toMatchObject({ seeds: 1, verdict: 'pass' });
 });
 
 test('a sweep that ends with its first failure names it before the report', async () => {

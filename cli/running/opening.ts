@@ -3,11 +3,11 @@ import { exitCodeOf } from '../../framework/definitions/judge/exit-code.ts';
 import type { Opening, OtherRun } from '../../framework/harness/sweep/other-tests.ts';
 import { unlessClosed } from '../../framework/loader/workers/node-workers.ts';
 import type { Bail } from '../../framework/harness/sweep/bail.ts';
+import type { StoredSweep } from '../../framework/report/store/node-sweep-file.ts';
 import { fixtureOfTest, runTurn, type PlannedSweep, type SweepRound } from './other-tests.ts';
 
 /**
- * Runs turns in their order, until they reach the limit of `--bail`. Returns undefined if
- * interrupted.
+ * Runs turns in their order, until they reach the limit of `--bail` or are interrupted.
  * @param onRun is called after each run
  */
 export async function runOpening(
@@ -15,7 +15,7 @@ export async function runOpening(
   turns: SweepRound['turns'],
   bail: Bail,
   onRun: (run: OtherRun) => void,
-): Promise<Opening | undefined> {
+): Promise<Opening> {
   const otherRuns: OtherRun[] = [];
   for (const turn of turns) {
     if (bail.isReached) return { otherRuns, isCutShort: true };
@@ -23,7 +23,7 @@ export async function runOpening(
     const run = await runTurn(turn, fixture, (one, seed) => runs.runOther(one, seed)).catch(
       unlessClosed(undefined),
     );
-    if (run === undefined) return undefined;
+    if (run === undefined) return { otherRuns, isCutShort: true };
     otherRuns.push(run);
     onRun(run);
     // Code that has just killed its worker would probably hang in every test.
@@ -32,8 +32,12 @@ export async function runOpening(
   return { otherRuns };
 }
 
-/** Returns true if a saved opening has all the runs that a sweep with this `--bail` would make. */
-export function isEnough({ otherRuns, isCutShort }: Opening, bail: Bail): boolean {
+/**
+ * Returns false if a saved sweep's opening was cut short before the limit of this `--bail`. No seed
+ * follows such an opening, so the sweep starts again.
+ */
+export function hasEnoughOpening(saved: StoredSweep, bail: Bail): boolean {
+  const { otherRuns = [], isCutShort } = saved.opening() ?? {};
   const failures = otherRuns.flatMap(({ failure }) => failure ?? []);
   return isCutShort !== true || bail.isReachedWith(failures.map(exitCodeOf));
 }

@@ -38,9 +38,12 @@ export function partitionPoint(length: number, isBefore: (index: number) => bool
 }
 
 /** Yields items until `shouldContinue` returns false. */
-export function* takeWhile<T>(items: Iterable<T>, shouldContinue: () => boolean): Iterable<T> {
+export function* takeWhile<T>(
+  items: Iterable<T>,
+  shouldContinue: (item: T) => boolean,
+): Iterable<T> {
   for (const item of items) {
-    if (!shouldContinue()) return;
+    if (!shouldContinue(item)) return;
     yield item;
   }
 }

@@ -47,7 +47,7 @@ export async function diffSweeps(
 function wholeResults(sweep: StoredSweep): RunResult[] {
   const results = [...sweep.results()];
   if (results.length === 0 && sweep.summary?.isBailed === true)
-    throw new FileError(sweep.path, 'has no seed to compare, because --bail has stopped it before');
+    throw new FileError(sweep.path, 'has no seed to compare, because --bail has stopped it early');
   if (sweep.summary?.seeds === results.length) return results;
   throw new FileError(
     sweep.path,
