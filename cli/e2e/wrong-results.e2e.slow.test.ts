@@ -23,7 +23,9 @@ test('a put that was rejected and applied has its functions and its starred step
     "if (request[0] === 'put') await this.rsm.submit(request);\nconst submitted = await",
   );
   const functionsOf = (request: string): string => {
-    const [, list = ''] = new RegExp(`'s ${request} at [^:]*ran:((?: \\S+ in \\w+;?)+)`).exec(out)!;
+    const [, list = ''] = new RegExp(`'s ${request} at [^:]*running:((?: \\S+ in \\w+;?)+)`).exec(
+      out,
+    )!;
     return list.match(/(?<= in )\w+/g)!.join(' ');
   };
 

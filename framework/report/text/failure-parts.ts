@@ -86,7 +86,7 @@ function replyParagraphs(path: ReplyPath): Paragraph[] {
   const span = events.length > 1 ? `events ${events[0]} to ${events.at(-1)}` : `event ${events[0]}`;
   const when = `at ${timeText(timeUs)} s (${span})`;
   return [
-    paragraph('fact', `${server} replied to ${client}'s ${request} ${when}, and ran:`),
+    paragraph('fact', `${server} replied to ${client}'s ${request} ${when}, after running:`),
     indented(paragraph('task', ...places.flatMap((one, i) => (i === 0 ? one : ['; ', ...one])))),
   ];
 }

@@ -31,6 +31,8 @@ const get = async (path, options = {}) =>
   text(await event(http.get(url(path), options), 'response'));
 const failure = (error) => [error.name, error.message, error.cause?.code];
 const EVENTS = 'socket finish response error close';
+/** On a busy machine, a timeout can precede the event `finish`. */
+const WITHOUT_FINISH = 'socket response error close';
 
 // oxlint-disable-next-line typescript/no-misused-promises -- A rejection should end the program.
 server.listen(0, '127.0.0.1', () =>
@@ -59,9 +61,7 @@ server.listen(0, '127.0.0.1', () =>
       await event(watch(response.resume(), 'aborted end error close', log), 'close');
     },
     async 'a timeout and an abort'(log) {
-      // On a busy machine, the timeout can precede the event `finish`.
-      const events = 'socket response error close';
-      const request = watch(http.get(url('/never'), { timeout: 10 }), events, log);
+      const request = watch(http.get(url('/never'), { timeout: 10 }), WITHOUT_FINISH, log);
       await event(request, 'timeout');
       await event(request.destroy(), 'close');
       const signal = AbortSignal.timeout(5);

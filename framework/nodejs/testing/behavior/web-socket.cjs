@@ -106,9 +106,9 @@ const server = http.createServer().on('upgrade', ({ url, headers }, socket) => {
   if (url === '/raw') serverClosed = event(socket, 'close');
   if (url === '/silent') return;
   if (headers.status && !headers.authorization) {
-    seen.push(`status ${headers.status}`);
+    seen.push(`status ${String(headers.status)}`);
     return void socket.end(
-      `HTTP/1.1 ${headers.status} No\r\nLocation: /\r\nContent-Length: 0\r\n\r\n`,
+      `HTTP/1.1 ${String(headers.status)} No\r\nLocation: /\r\nContent-Length: 0\r\n\r\n`,
     );
   }
   const key = url === '/wrong-key' ? 'other' : headers['sec-websocket-key'];
