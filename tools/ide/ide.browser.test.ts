@@ -16,7 +16,7 @@ import { Fixture } from '../../framework/loader/load/node-fixture.ts';
 import { labPacks } from '../../scenarios/labs.ts';
 import { userModules } from '../../scenarios/node-user-modules.ts';
 import { problemsIn } from '../viewer/testing/node-axe.ts';
-import { describePages } from '../viewer/testing/node-pages.ts';
+import { describePages, TIMEOUT_MS } from '../viewer/testing/node-pages.ts';
 import { expectSameParts } from '../viewer/testing/report-parts.ts';
 import { DATA_ID, type PageData } from './page-data.ts';
 import {
@@ -265,6 +265,8 @@ describePages('the page of the labs', (pages) => {
     );
 
     const loops = page.locator('.is-loops');
+    // The job runs until its limit of virtual time, and then again for the report.
+    await loops.waitFor({ timeout: 4 * TIMEOUT_MS });
     expect(await loops.innerText()).toBe(`Polling: w0 w1 w2 in run mapreduce.ts:${ask},${sleep}`);
     await loops.getByRole('link').last().click();
     const cursorLine = (): Promise<string> => page.locator('.cm-activeLineGutter').innerText();
