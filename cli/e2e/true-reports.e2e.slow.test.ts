@@ -14,7 +14,10 @@ function open(code: number) {
   return code === 7;
 }
 export default defineScenario({ name: 'door', description: 'a rejected request', setup(t) {
-  t.addNode('door', (env) => env.serve({ open: (code) => (open(code) ? 'OK' : 'ErrCode') }));
+  t.addNode('door', (env) => { let tries = 0; env.serve({ open(code) {
+    tries++;
+    return open(code) ? 'OK' : 'ErrCode';
+  } }); });
   t.addClient('guest', async (env) => {
     await t.record(env, { op: 'enter' }, () => env.call('door', 'open', 8), () => 'inside');
     await env.sleep(100);
