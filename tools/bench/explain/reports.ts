@@ -61,5 +61,5 @@ export function firstFinding(report: readonly string[]): string {
     .slice(1, timeline)
     .filter((one) => !/^ {3}This is (a shrunk|the original) run/.test(one));
   const [sentence] = finding.split(/\n {3}[> ] +\d+ \||\n {5}at |(?<=\.)\n {3}\S+:\d+/);
-  return sentence!.replace(/\s+/g, ' ').replace(/\d+\.\d+ s/g, 'T');
+  return sentence!.replace(/\s+/g, ' ').replace(/\d+\.\d+ s( \(events? [^)]*\))?/g, 'T');
 }
