@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import type { JsonObject } from '../framework/definitions/define/plan.ts';
 import { Registry } from '../framework/pack/registry.ts';
 import { summarise } from '../framework/harness/sweep/tally.ts';
-import { runScenario } from '../tools/testing/run-scenario.ts';
+import { runScenario } from '../tools/testing/run/run-scenario.ts';
 import { labPacks } from './labs.ts';
 
 // The catalogue would also load every system.

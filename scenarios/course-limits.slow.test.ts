@@ -24,7 +24,7 @@ import {
 import type { Env } from '../sim/index.ts';
 import { openPlan } from '../framework/definitions/define/stored-plan.ts';
 import { makePlan } from '../framework/harness/run/make-plan.ts';
-import { runScenario } from '../tools/testing/run-scenario.ts';
+import { runScenario } from '../tools/testing/run/run-scenario.ts';
 import { registry } from './testing/caught.ts';
 import type { CounterRequest } from './lab4-kvraft/counter.ts';
 

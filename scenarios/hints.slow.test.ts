@@ -17,7 +17,7 @@ import type { Layers } from '../framework/definitions/define/scenario.ts';
 import { Registry } from '../framework/pack/registry.ts';
 import type { RunResult } from '../framework/definitions/judge/result.ts';
 import { hintOn, hintToShow } from '../tools/grade/grading.ts';
-import { runScenario } from '../tools/testing/run-scenario.ts';
+import { runScenario } from '../tools/testing/run/run-scenario.ts';
 import { packs } from './catalogue.ts';
 
 const registry = new Registry(packs);

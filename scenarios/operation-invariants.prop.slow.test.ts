@@ -11,7 +11,7 @@ import {
 } from '../framework/authoring/core.ts';
 import type { Env, FaultAction } from '../sim/index.ts';
 import { withInvariants } from '../tools/testing/labs.ts';
-import { runScenario } from '../tools/testing/run-scenario.ts';
+import { runScenario } from '../tools/testing/run/run-scenario.ts';
 
 const CLIENTS = ['c0', 'c1', 'c2'];
 const ENDS = ['result', 'no effect', 'no answer', 'error'] as const;

@@ -4,7 +4,7 @@ import { operationInvariant, sometimes, type OperationStep } from '../framework/
 import { labFields } from '../framework/harness/run/internal/operation-fields.ts';
 import { makeKvClerk, type MakeKvClerk } from '../kvsrv/index.ts';
 import { labScenario, overSeeds, withCluster, withInvariants } from '../tools/testing/labs.ts';
-import { runScenario } from '../tools/testing/run-scenario.ts';
+import { runScenario } from '../tools/testing/run/run-scenario.ts';
 
 type Check = (step: OperationStep) => boolean;
 

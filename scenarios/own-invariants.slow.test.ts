@@ -16,7 +16,7 @@ import {
   withCluster,
 } from '../tools/testing/labs.ts';
 import { withInvariants, type KvService } from '../tools/testing/labs.ts';
-import { runScenario } from '../tools/testing/run-scenario.ts';
+import { runScenario } from '../tools/testing/run/run-scenario.ts';
 import { userModules } from './node-user-modules.ts';
 
 const { invariants: all } = await loadUserInvariants('examples/lab-invariants.ts', userModules);

@@ -9,7 +9,7 @@ import { gradedTests } from '../tools/grade/grading.ts';
 import { loadUserCode, type UserCode } from '../framework/loader/user-code/node-user-code.ts';
 import { packageFile } from '../framework/common/node-package-file.ts';
 import { findDiscrepancies } from './testing/broken-code.ts';
-import { runScenario } from '../tools/testing/run-scenario.ts';
+import { runScenario } from '../tools/testing/run/run-scenario.ts';
 import { packs } from './catalogue.ts';
 import { userModules } from './node-catalogue.ts';
 

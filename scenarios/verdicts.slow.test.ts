@@ -5,7 +5,7 @@ import {
   makeReplicatedKvServer as referenceServer,
   type MakeReplicatedKvServer,
 } from '../kvsrv/index.ts';
-import { runScenario } from '../tools/testing/run-scenario.ts';
+import { runScenario } from '../tools/testing/run/run-scenario.ts';
 import type { Change } from './source-changes.ts';
 import { registry } from './testing/caught.ts';
 import { loadChanged } from './testing/node-changed-example.ts';

@@ -8,7 +8,7 @@ import * as fc from 'fast-check';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { RULES } from '../../framework/definitions/define/rules.ts';
 import { ruleOf, type Topic } from '../../framework/definitions/judge/demands.ts';
-import { SearchBudget } from '../../tools/testing/node-search-budget.ts';
+import { SearchBudget } from '../../tools/testing/property/node-search-budget.ts';
 import { registerModel } from '../../porcupine-ts/index.ts';
 import { faultlabMatchers, testProperty } from '../../tools/testing/index.ts';
 import {

@@ -5,7 +5,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { testRegressions } from '../../tools/testing/node-regressions.ts';
+import { testRegressions } from '../../tools/testing/property/node-regressions.ts';
 import { run } from '../testing/built-command.ts';
 import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import { run } from '../testing/built-command.ts';
 import { withCluster } from '../../tools/testing/labs.ts';
-import { loadCode } from '../../tools/testing/node-loader.ts';
+import { loadCode } from '../../tools/testing/code/node-loader.ts';
 import { scratchFolder } from '../../tools/test-support/scratch-folder.ts';
 
 const cwd = scratchFolder('faultlab-half-');

@@ -22,8 +22,8 @@ import {
   testRegressions,
   type RunScenarioOptions,
 } from '../../tools/testing/index.ts';
-import { loadCode } from '../../tools/testing/node-loader.ts';
-import { asWholeTest } from '../../tools/testing/whole-test.ts';
+import { loadCode } from '../../tools/testing/code/node-loader.ts';
+import { asWholeTest } from '../../tools/testing/test-runner/whole-test.ts';
 import { run, type Outcome } from './built-command.ts';
 
 /** The outcome of an entrance that has passed. Any other outcome is its message. */

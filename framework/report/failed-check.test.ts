@@ -3,7 +3,7 @@ import { definePack } from '../pack/define-pack.ts';
 import { defineScenario } from '../definitions/define/scenario.ts';
 import { titleOfCheck } from '../definitions/define/check-titles.ts';
 import { PREMISE } from '../definitions/define/stored-check-names.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { junitCase } from './export/junit.ts';
 import { failureLine, failureTitle } from './failed-check.ts';
 import { failureBlock } from './text/run.ts';

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { labsOf } from '../solution-exports.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { packs } from '../catalogue.ts';
 import { lab0 } from './pack.ts';
 import * as reference from './solutions.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { FaultAction } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/pack/registry.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { COORDINATOR } from './cluster.ts';
 
 test('a coordinator reassigns tasks in time even if its clock jumps back', async () => {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { KvClerk, KvLayers, Lock, MakeLock } from '../../kvsrv/index.ts';
 import { hintOn } from '../../tools/grade/grading.ts';
 import { Registry } from '../../framework/pack/registry.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { packs } from '../catalogue.ts';
 
 const registry = new Registry(packs);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { loadUserCode } from '../../framework/loader/user-code/node-user-code.ts';
 import { writeSources } from '../../framework/nodejs/testing/run-sources.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { userModules } from '../node-catalogue.ts';
 import { reliablePut } from './kv-official.ts';
 import { registry } from '../testing/caught.ts';

@@ -6,8 +6,8 @@ import type { Implementation } from '../../framework/definitions/define/implemen
 import { userModules } from '../node-catalogue.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import { loadUserCode } from '../../framework/loader/user-code/node-user-code.ts';
-import { overSeeds } from '../../tools/testing/over-seeds.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { overSeeds } from '../../tools/testing/run/over-seeds.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { raftChaos } from './chaos/chaos.ts';
 
 const SLOW = { timeout: 600_000 };

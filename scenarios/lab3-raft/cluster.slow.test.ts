@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { makeRaft, type MakeRaft, type Raft, type RaftLayers } from '../../raft/index.ts';
 import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
 import type { Tester } from '../../framework/definitions/define/tester.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { Cluster, raftLayers } from './cluster.ts';
 
 type Run = Tester<unknown, RaftLayers>;

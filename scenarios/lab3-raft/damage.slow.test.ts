@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Trace, type FaultAction } from '../../sim/index.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { raftChaos } from './chaos/chaos.ts';
 
 const scenario = raftChaos(3);

@@ -5,7 +5,7 @@ import { Registry } from '../../framework/pack/registry.ts';
 import { isAsExpected, type RunResult } from '../../framework/definitions/judge/result.ts';
 import type { Layers } from '../../framework/definitions/define/scenario.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { ALSO, type Also } from './extra-faults.ts';
 
 const registry = new Registry(packs);

@@ -5,7 +5,7 @@ import { Trace, type Env } from '../../sim/index.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
 import { wordsOf } from '../../framework/explain/trace/words.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { Official } from './assertions.ts';
 import { Cluster, raftLayers } from './cluster.ts';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { makeRaft, type MakeRaft } from '../../raft/index.ts';
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
 import { Registry } from '../../framework/pack/registry.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { lab3 } from './pack.ts';
 
 /** A Raft that neither admits to being the leader nor accepts commands for the first 20 s. */

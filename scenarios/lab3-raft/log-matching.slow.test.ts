@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { raftOf, raftPorts, raftRules } from '../../raft/index.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { raftChaos } from './chaos/chaos.ts';
 
 test('a snapshot stored with the wrong term for its last entry is detected', async () => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { makeRaft, type Command, type MakeRaft, type Raft } from '../../raft/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/pack/registry.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 
 const registry = new Registry(packs);
 

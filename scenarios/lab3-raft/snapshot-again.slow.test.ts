@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { makeRaft, type MakeRaft, type Raft } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { Registry } from '../../framework/pack/registry.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { packs } from '../catalogue.ts';
 
 const registry = new Registry(packs);

@@ -3,7 +3,7 @@ import { makeRaft, type StartResult } from '../../raft/index.ts';
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { lab3 } from './pack.ts';
 
 const rejoin = new Registry([lab3]).scenario('raft/rejoin');

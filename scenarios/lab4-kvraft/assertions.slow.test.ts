@@ -36,7 +36,7 @@ import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import type { Verdict } from '../../framework/definitions/define/verdict.ts';
 import { findDiscrepancies, withTitles, type BrokenCase } from '../testing/broken-code.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 
 const registry = new Registry(packs);
 

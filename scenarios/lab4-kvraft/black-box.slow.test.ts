@@ -7,8 +7,8 @@ import { makeRaft, type ApplyMessage, type MakeRaft } from '../../raft/index.ts'
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/pack/registry.ts';
-import { overSeeds } from '../../tools/testing/over-seeds.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { overSeeds } from '../../tools/testing/run/over-seeds.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 
 const registry = new Registry(packs);
 const chaos = registry.scenario('kvraft/chaos-3');

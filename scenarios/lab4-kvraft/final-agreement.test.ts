@@ -6,7 +6,7 @@ import type { Tester } from '../../framework/definitions/define/tester.ts';
 import { userModules } from '../node-catalogue.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import { loadUserCode } from '../../framework/loader/user-code/node-user-code.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { addServers, chaosFields, finishAndAgree, type RunParams } from './chaos/chaos-run.ts';
 import { addRecordedClerk, replicatedKvLayers } from './cluster.ts';
 

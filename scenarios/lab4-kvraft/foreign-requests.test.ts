@@ -4,7 +4,7 @@ import type { MakeReplicatedKvServer, ReplicatedKvLayers } from '../../kvsrv/ind
 import { Trace } from '../../sim/index.ts';
 import { defineScenario } from '../../framework/definitions/define/scenario.ts';
 import { wordsOf } from '../../framework/explain/trace/words.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { addClerk, addKvServers, replicatedKvLayers } from './cluster.ts';
 
 /**

@@ -5,7 +5,7 @@ import { makeRaft } from '../../raft/index.ts';
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
 import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
 import type { Tester } from '../../framework/definitions/define/tester.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { addKvServers, replicatedKvLayers, type KvReplicas } from './cluster.ts';
 
 type Run = Tester<unknown, ReplicatedKvLayers>;

@@ -13,7 +13,7 @@ import {
   replicatedServerPorts,
   type ReplicatedServerPorts,
 } from '../../kvsrv/index.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import { Fixture } from '../../framework/loader/load/node-fixture.ts';

@@ -6,7 +6,7 @@ import type { MakeRsm, RsmHost, StateMachine } from '../../raft/index.ts';
 import type { Env, Problem } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/pack/registry.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { Acknowledged } from './acknowledged-puts.ts';
 import { Ownership } from './ownership.ts';
 

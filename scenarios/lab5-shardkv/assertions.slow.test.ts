@@ -29,7 +29,7 @@ import type { Env } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import { findDiscrepancies, withTitles, type BrokenCase } from '../testing/broken-code.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import type { Lab5Layers } from './cluster.ts';
 
 const registry = new Registry(packs);

@@ -8,7 +8,7 @@ import type { JsonObject, Plan } from '../../framework/definitions/define/plan.t
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import type { FailureDetails, RunResult } from '../../framework/definitions/judge/result.ts';
 import type { ViolationClass } from '../../framework/definitions/define/verdict.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { storedCheckName } from '../../framework/definitions/define/stored-check-names.ts';
 
 /** Deliberately broken code, and the runs in which to look for its failure. */

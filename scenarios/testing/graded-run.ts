@@ -3,7 +3,7 @@ import type { JsonObject } from '../../framework/definitions/define/plan.ts';
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
 import { gradedTests, type GradedTest } from '../../tools/grade/grading.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { packs } from '../catalogue.ts';
 import { courseLayers } from '../lab-components.ts';
 import { registry } from './caught.ts';

@@ -4,7 +4,7 @@ import type { KnownBug } from '../../framework/definitions/define/known-bug.ts';
 import type { Pack } from '../../framework/pack/pack.ts';
 import { packageFile } from '../../framework/common/node-package-file.ts';
 import { loadUserCode } from '../../framework/loader/user-code/node-user-code.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 import { userModules } from '../node-catalogue.ts';
 import { type Change, withChanges } from '../source-changes.ts';
 

@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import type { Plan } from '../../framework/definitions/define/plan.ts';
 import type { RunMeasurements } from '../../framework/definitions/judge/result.ts';
 import type { Scenario } from '../../framework/definitions/define/scenario.ts';
-import type { CodeUnderTest } from '../../tools/testing/node-code-under-test.ts';
-import { runScenario } from '../../tools/testing/run-scenario.ts';
+import type { CodeUnderTest } from '../../tools/testing/code/node-code-under-test.ts';
+import { runScenario } from '../../tools/testing/run/run-scenario.ts';
 
 /** Totals the activity of a property's runs, so that a test can assert that enough happened. */
 export class ActivityTotals {

@@ -3,9 +3,9 @@ import { Trace } from '../../sim/index.ts';
 import type { Pack } from '../../framework/pack/pack.ts';
 import type { KnownBug } from '../../framework/definitions/define/known-bug.ts';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
-import { loadCode } from '../../tools/testing/node-loader.ts';
-import { SeedsFailed } from '../../tools/testing/over-seeds.ts';
-import { runUnchecked } from '../../tools/testing/run-scenario.ts';
+import { loadCode } from '../../tools/testing/code/node-loader.ts';
+import { SeedsFailed } from '../../tools/testing/run/over-seeds.ts';
+import { runUnchecked } from '../../tools/testing/run/run-scenario.ts';
 
 /** Describes how a scenario caught a known bug. */
 export interface CaughtBug {

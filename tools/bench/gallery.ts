@@ -11,9 +11,9 @@ import { Origin } from '../../framework/harness/search/origin.ts';
 import type { Runner } from '../../framework/harness/search/runner.ts';
 import type { Plan } from '../../framework/definitions/define/plan.ts';
 import { searchRuns, strategyNames } from '../../framework/harness/search/search.ts';
-import type { testProperty } from '../testing/node-property.ts';
-import { runInTest } from '../testing/node-run-plan.ts';
-import { SearchBudget } from '../testing/node-search-budget.ts';
+import type { testProperty } from '../testing/property/node-property.ts';
+import { runInTest } from '../testing/run/node-run-plan.ts';
+import { SearchBudget } from '../testing/property/node-search-budget.ts';
 import { callInChild, medianBy, time, withTempFolder } from './measure.ts';
 import type { Cell, Table } from './table.ts';
 

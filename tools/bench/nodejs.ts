@@ -8,7 +8,7 @@ import { nodeProgram } from '../../framework/nodejs/index.ts';
 import { Snapshot } from '../../framework/nodejs/runtime/snapshot.ts';
 import { compiledFile } from '../../framework/nodejs/load/compiled-bundle.ts';
 import type { Program } from '../../sim/index.ts';
-import { runScenario } from '../testing/run-scenario.ts';
+import { runScenario } from '../testing/run/run-scenario.ts';
 import { medianBy, repeat, time, withTempFolder } from './measure.ts';
 import type { Table } from './table.ts';
 

@@ -62,7 +62,7 @@ test.each([['docs/defining-systems.md', 'examples/quorum-store.ts']])(
 
 test('docs/properties.md quotes its check of recovery from a test', () => {
   const [sample] = /^cluster\.heal\(\);[^`]*/m.exec(read('docs/properties.md'))!;
-  const source = read('tools/testing/node-faults-for.slow.test.ts');
+  const source = read('tools/testing/cluster/node-faults-for.slow.test.ts');
 
   expect(source.replaceAll(/^ +/gm, '')).toContain(sample);
 });

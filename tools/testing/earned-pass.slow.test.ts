@@ -6,9 +6,9 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { defineScenario, type Scenario } from '../../framework/definitions/define/scenario.ts';
 import { isSameFailure } from '../../framework/definitions/judge/failure-key.ts';
 import { writeSources } from '../../framework/nodejs/testing/run-sources.ts';
-import { familyOf } from './failure-family.ts';
+import { familyOf } from './run/failure-family.ts';
 import { loadScenario, overSeeds, plans, runScenario, testProperty } from './index.ts';
-import { asWholeTest } from './whole-test.ts';
+import { asWholeTest } from './test-runner/whole-test.ts';
 
 const QUIET = { seed: 1, runs: 30, regressions: false, quiet: true } as const;
 

@@ -27,8 +27,8 @@ import {
 } from '../../porcupine-ts/index.ts';
 import { done, inSequence } from '../../porcupine-ts/testing/build-history.ts';
 import type { Env } from '../../sim/index.ts';
-import { judgeHistory } from './judge-history.ts';
-import { testProperty } from './node-property.ts';
+import { judgeHistory } from './run/judge-history.ts';
+import { testProperty } from './property/node-property.ts';
 
 type Call = readonly [input: object, output: unknown];
 type History = readonly Operation<unknown, unknown>[];

@@ -16,7 +16,7 @@ test("the library, a user's scenario and a built-in scenario load no other pack"
   const program = `
     import { Session } from 'node:inspector';
     import { loadScenario, runScenario } from 'faultlab/testing';
-    import { loadCode } from './dist/tools/testing/node-loader.js';
+    import { loadCode } from './dist/tools/testing/code/node-loader.js';
     const [session, urls] = [new Session(), []];
     session.connect();
     session.on('Debugger.scriptParsed', ({ params }) => urls.push(params.url));

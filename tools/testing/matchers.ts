@@ -6,7 +6,7 @@
  */
 import { expect } from 'vitest';
 import type { Model } from '../../porcupine-ts/index.ts';
-import { faultlabMatchers } from './faultlab-matchers.ts';
+import { faultlabMatchers } from './run/faultlab-matchers.ts';
 
 expect.extend({ ...faultlabMatchers });
 

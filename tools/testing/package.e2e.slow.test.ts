@@ -7,8 +7,8 @@ import { expect, test } from 'vitest';
 import { packs } from '../../scenarios/catalogue.ts';
 import { Registry } from '../../framework/pack/registry.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
-import { failureText } from './node-failure-text.ts';
-import { runScenario } from './run-scenario.ts';
+import { failureText } from './run/node-failure-text.ts';
+import { runScenario } from './run/run-scenario.ts';
 import { scratchFolder } from '../test-support/scratch-folder.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');

@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { coverageObstacle } from './node-vitest-coverage.ts';
+import { coverageObstacle } from './test-runner/node-vitest-coverage.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const VITEST = 'node_modules/vitest/vitest.mjs';

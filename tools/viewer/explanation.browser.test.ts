@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { run, SHRINKING } from '../../cli/testing/built-command.ts';
-import { withCluster } from '../testing/with-cluster.ts';
+import { withCluster } from '../testing/cluster/with-cluster.ts';
 import { folderWith } from './testing/node-own-code.ts';
 import { describePages } from './testing/node-pages.ts';
 import { clickButton, waitForText } from './testing/node-playground.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runInTest } from '../../../tools/testing/node-run-plan.ts';
+import { runInTest } from '../../../tools/testing/run/node-run-plan.ts';
 import { defineScenario } from '../index.ts';
 import type { RunResult } from '../../definitions/judge/result.ts';
 import { makePlan } from '../../harness/run/make-plan.ts';

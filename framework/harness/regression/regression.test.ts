@@ -7,7 +7,7 @@ import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run } from '../run/run-plan.ts';
 import { checkFixed } from './check-fixed.ts';
-import { conflictingSetting, isRuledOut } from '../../../tools/testing/ownership.ts';
+import { conflictingSetting, isRuledOut } from '../../../tools/testing/property/ownership.ts';
 
 const scenario = defineScenario({
   name: 'store',

@@ -8,7 +8,7 @@ import { defineScenario } from '../../authoring/index.ts';
 import type { RunResult } from '../../definitions/judge/result.ts';
 import { makePlan } from '../../harness/run/make-plan.ts';
 import { Trace } from '../../../sim/index.ts';
-import { runInTest } from '../../../tools/testing/node-run-plan.ts';
+import { runInTest } from '../../../tools/testing/run/node-run-plan.ts';
 import { nodeProgram, type NodeProgramOptions } from '../index.ts';
 
 /** Writes files to a temporary folder. Returns a function that gives the path of one of them. */

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { isEvent, Trace, type TraceRecord } from '../../../sim/index.ts';
 import { packs } from '../../../scenarios/catalogue.ts';
 import { Registry } from '../../pack/registry.ts';
-import { runScenario } from '../../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../../tools/testing/run/run-scenario.ts';
 import { messageOf } from '../../explain/trace/messages.ts';
 import { perfettoJson, type RecordedRun } from './perfetto.ts';
 import type { TraceEvent } from './trace-event.ts';

@@ -6,7 +6,7 @@ import type { RunResult } from '../../../framework/definitions/judge/result.ts';
 import type { Scenario } from '../../../framework/definitions/define/scenario.ts';
 import { kvEverything } from '../../lab4-kvraft/chaos/all-faults.ts';
 import { makePlan } from '../../../framework/harness/run/make-plan.ts';
-import { runScenario } from '../../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../../tools/testing/run/run-scenario.ts';
 import { everything } from './all-faults.ts';
 
 const both = [

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { defineScenario } from '../../../framework/definitions/define/scenario.ts';
 import { raftOf, raftPorts, raftRules } from '../../../raft/index.ts';
-import { runScenario } from '../../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../../tools/testing/run/run-scenario.ts';
 import { Official } from '../assertions.ts';
 import { agreeOnAll, raftChaos } from './chaos.ts';
 import { wrongClocks } from './all-faults.ts';

@@ -7,7 +7,7 @@ import { runPlan, type Run } from '../../../framework/harness/run/run-plan.ts';
 import { shrink } from '../../../framework/harness/testing/shrink.ts';
 import { makeRaft, type MakeRaft } from '../../../raft/index.ts';
 import type { FaultAction } from '../../../sim/index.ts';
-import { runScenario } from '../../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../../tools/testing/run/run-scenario.ts';
 import { packs } from '../../catalogue.ts';
 
 const registry = new Registry(packs);

@@ -10,7 +10,7 @@ import {
 import { makePlan } from '../../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { runPlan } from '../../../framework/harness/run/run-plan.ts';
-import { runScenario } from '../../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../../tools/testing/run/run-scenario.ts';
 import { hour } from './hour.ts';
 
 const params = { minutes: 1 };

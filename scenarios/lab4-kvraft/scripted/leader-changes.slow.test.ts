@@ -17,7 +17,7 @@ import { leasedKvServer, leaseRules } from '../bugs/leases.ts';
 import { kvLeaderChanges } from './leader-changes.ts';
 import type { MakeReplicatedKvServer } from '../../../kvsrv/index.ts';
 import type { Peer } from '../../../sim/index.ts';
-import { runScenario } from '../../../tools/testing/run-scenario.ts';
+import { runScenario } from '../../../tools/testing/run/run-scenario.ts';
 import { scratchFolder } from '../../../tools/test-support/scratch-folder.ts';
 
 /**
