@@ -101,12 +101,13 @@ const folders: Readonly<Record<string, Folder>> = {
   examples: { imports: [] },
 };
 
-/** The folders within a package, lowest first, in the order that its README gives. */
+/** The folders within a package, lowest first, in the order that its documentation gives. */
 const FOLDER_ORDERS: Readonly<Record<string, readonly string[]>> = {
   definitions: ['define', 'measure', 'judge', 'files', 'recording'],
   harness: ['experiment', 'run', 'job', 'shrink', 'search', 'sweep', 'regression'],
   authoring: ['workload', 'system'],
   loader: ['record', 'user-code', 'load', 'live', 'workers', 'debug'],
+  testing: ['test-runner', 'code', 'run', 'generators', 'cluster', 'property'],
 };
 
 const MAX_COLUMNS = 100;
@@ -169,7 +170,7 @@ function checkImport(file: string, specifier: string): string[] {
 /** Reports an import against the order of a package's folders, or by a folder that has no place. */
 function checkFolderOrder(file: string, target: string): string[] {
   const order = FOLDER_ORDERS[folderOf(file)];
-  const [from, to] = [file, target].map((one) => /^framework\/\w+\/([^/]+)\//.exec(one)?.[1]);
+  const [from, to] = [file, target].map((one) => /^\w+\/([^/]+)\//.exec(withoutParent(one))?.[1]);
   if (order === undefined || from === undefined || to === undefined) return [];
   if (isForTests(file) || folderOf(target) !== folderOf(file)) return [];
   const isLower = order.slice(0, order.indexOf(from) + 1).includes(to);
@@ -401,6 +402,7 @@ describe('import rules', () => {
       undefined,
     ],
     ['framework/harness/run/a.ts', `import '../search/b.ts';`, /does not come before run/],
+    ['tools/testing/run/a.ts', `import '../cluster/b.ts';`, /does not come before run/],
     ['framework/harness/new/a.ts', `import '../run/b.ts';`, /does not come before new/],
     ['framework/harness/run/a.ts', `import 'node:fs';`, /must be named node-\*.ts/],
     ['framework/harness/run/node-a.ts', `import 'node:fs';`, undefined],

@@ -21,7 +21,8 @@ export { nodeProgram } from '../../framework/nodejs/index.ts';
 export { overSeeds, SeedsFailed, type OverSeedsOptions } from './run/over-seeds.ts';
 export { paramsOf } from './generators/params-of.ts';
 export { plans, type PlansOptions } from './generators/plans.ts';
-export { runScenario, type RunScenarioOptions, type ScenarioRun } from './run/run-scenario.ts';
+export { runScenario } from './run/run-scenario.ts';
+export type { RunScenarioOptions, ScenarioRun } from './run/scenario-run.ts';
 export { aimedPlans, type AimedPlansOptions } from './generators/aimed-plans.ts';
 export type { PropertyReport } from './property/coverage.ts';
 export {

@@ -11,7 +11,7 @@ import {
 import { describeNeighbours } from '../../../scenarios/driven/neighbours.ts';
 import { failureText } from '../run/node-failure-text.ts';
 import { printNow } from '../test-runner/node-test-runner.ts';
-import type { ScenarioRun } from '../run/run-scenario.ts';
+import type { ScenarioRun } from '../run/scenario-run.ts';
 import type { VitestTask } from '../test-runner/node-vitest.ts';
 import { isInFastCheck } from '../run/failure-family.ts';
 

@@ -16,7 +16,8 @@ import { explanationOfFile, hasShownCode } from './node-explanation.ts';
 import { keepPlan, testName } from './node-kept-plan.ts';
 import { isAbandoned } from './node-repeat.ts';
 import { callingTask } from '../test-runner/node-vitest.ts';
-import { stallTimelines, type ScenarioRun } from './run-scenario.ts';
+import { stallTimelines } from './run-scenario.ts';
+import type { ScenarioRun } from './scenario-run.ts';
 import { sweepBlock } from '../../../framework/report/text/sweep.ts';
 
 /** A run or its result, as the matchers accept it. */

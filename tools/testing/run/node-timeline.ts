@@ -19,7 +19,7 @@ import { isAbandoned } from './node-repeat.ts';
 import { partsOf } from '../code/node-code-under-test.ts';
 import { bundlesOf } from '../code/node-loader.ts';
 import { runInTest } from './node-run-plan.ts';
-import type { RunScenarioOptions, ScenarioRun } from './run-scenario.ts';
+import type { RunScenarioOptions, ScenarioRun } from './scenario-run.ts';
 
 const WIDTH = 100;
 

@@ -1,22 +1,17 @@
-import type { Counters, TraceSink, World } from '../../../sim/index.ts';
+import type { Counters, World } from '../../../sim/index.ts';
 import type { Plan } from '../../../framework/definitions/define/plan.ts';
 import type { Scenario } from '../../../framework/definitions/define/scenario.ts';
 import { withOldPlanWarnings } from '../../../framework/report/old-plan.ts';
 import { codeChoices, reproLine } from '../../../framework/report/repro.ts';
 import { worldChoicesOf } from '../../../framework/definitions/define/world-choices.ts';
 import { isAsExpected, type RunResult } from '../../../framework/definitions/judge/result.ts';
-import type { PlanOverrides } from '../../../framework/harness/run/make-plan.ts';
 import type { Run } from '../../../framework/harness/run/run-plan.ts';
 import { familyOf, recordOutcome } from './failure-family.ts';
 import { locateCode } from './node-locate-code.ts';
 import { failsOnlyInCopy, locateInvariant } from './node-own-checks.ts';
-import {
-  isCodeChosen,
-  partsOf,
-  withProjectCode,
-  type CodeUnderTest,
-} from '../code/node-code-under-test.ts';
+import { isCodeChosen, partsOf, withProjectCode } from '../code/node-code-under-test.ts';
 import { planInTest, runInTest } from './node-run-plan.ts';
+import type { RunScenarioOptions, ScenarioRun } from './scenario-run.ts';
 import { mayRepeat } from './node-repeat.ts';
 import { checkCall } from './node-check-call.ts';
 import { awaitedInTest } from '../test-runner/node-test-runner.ts';
@@ -30,20 +25,6 @@ import {
   faultDemands,
 } from '../../../framework/definitions/judge/demands.ts';
 import { inRunScenario } from '../../../framework/definitions/judge/excused-demands.ts';
-
-/**
- * Options of {@link runScenario}. Parameters, profiles and faults are used only when you pass a
- * seed, because a plan already contains them.
- */
-export interface RunScenarioOptions extends CodeUnderTest, PlanOverrides {
-  readonly trace?: TraceSink | undefined;
-}
-
-/** The run that {@link runScenario} returns. */
-export interface ScenarioRun extends Run {
-  /** True if the command line can find the scenario and the code, and so can reproduce the run. */
-  readonly isKnownToCommand: boolean;
-}
 
 /**
  * Runs one seed or plan in the current thread and checks it. Only one world runs at a time, so a
