@@ -140,6 +140,21 @@ export const generatedFaults: WeakSet<PacedFault> = new WeakSet();
 /** The lists of faults in the options of `clustersFor`, which identify even a copy of those. */
 export const generatedClusters: WeakSet<object> = new WeakSet();
 
+/** Maps each `allow` that `clustersFor` has generated to the rules in it that the user has given. */
+export const generatedAllows: WeakMap<object, NonNullable<ClusterOptions['allow']>> = new WeakMap();
+
+/** Returns the rules that the user has allowed, without the one that `clustersFor` adds. */
+export function allowedByUser({ allow }: ClusterOptions): ClusterOptions['allow'] {
+  return allow && (generatedAllows.get(allow) ?? allow);
+}
+
+/** Returns the rules that a run may break. `clustersFor` excuses only the faults that it drew. */
+export function allowedInRun(options: ClusterOptions): ClusterOptions['allow'] {
+  const isAllDrawn =
+    generatedClusters.has(options.faults ?? []) && !faultSettings.some((name) => name in options);
+  return isAllDrawn ? options.allow : allowedByUser(options);
+}
+
 export function isPaced(fault: unknown): fault is PacedFault {
   return 'afterCalls' in Object(fault);
 }

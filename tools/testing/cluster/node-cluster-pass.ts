@@ -15,6 +15,7 @@ import { UsageError } from '../../../framework/common/usage-error.ts';
 import type { Run } from '../../../framework/harness/run/run-plan.ts';
 import type { Session } from '../../../scenarios/driven/session.ts';
 import {
+  allowedByUser,
   generatedClusters,
   generatedFaults,
   isPaced,
@@ -34,8 +35,7 @@ export function reviewPass(
 ): readonly Demand[] {
   const { unchecked = [], warnings = [], seed } = run.result;
   const isGenerated = generatedClusters.has(options.faults ?? []);
-  // The user has not written the rule that `clustersFor` allows.
-  const allowed = options.allow?.filter((rule) => !isGenerated || rule !== 'idle-fault');
+  const allowed = allowedByUser(options);
   warnOfGaps({ scenario: lab, unchecked, ...(allowed?.[0] !== undefined && { allowed }) });
   for (const text of warnings) warnOfGaps({ scenario: lab, warning: { text, seed, seeds: 1 } });
   const { ofOptions, ofMethods } = idleFaultsOf(options, run, session);

@@ -12,6 +12,7 @@ import {
   type ClusterOptions,
   type PacedFault,
 } from '../labs.ts';
+import { asWholeTest } from '../test-runner/whole-test.ts';
 
 const LABS = Object.keys(BODIES) as Lab[];
 const BUSY = { neighbours: 3, startAtMs: 2000, recoverAtMs: 3000 };
@@ -48,6 +49,22 @@ describe('clustersFor', () => {
     ['paxos', {}, /^clustersFor: unknown lab "paxos"/],
   ])('rejects %s with %j', (lab, fixed, message) => {
     expect(() => clustersFor(lab as Lab, fixed as ClusterOptions)).toThrow(message);
+  });
+
+  describe.each<ClusterOptions>([
+    { faults: [{ id: 'late', kind: 'crash', node: 'server', atMs: 500_000 }] },
+    { crash: 'server@500s' },
+  ])('with the idle fault of %j added to a copy of its options', (added) => {
+    async function runWith(fixed: ClusterOptions): Promise<unknown> {
+      const [drawn] = await fc.sample(clustersFor('kv', fixed), { seed: 1, numRuns: 1 });
+      const options = { ...drawn, ...added };
+      return await asWholeTest(() => withCluster('kv', options, (one) => one.client().get('k')));
+    }
+
+    test('is vacuous', () => expect(runWith({})).rejects.toThrow(/vacuous.*no effect/s));
+
+    test('passes if the user allows that', () =>
+      expect(runWith({ allow: ['idle-fault'] })).resolves.toBeDefined());
   });
 
   test('shrinks to the plain cluster if the body alone fails', async () => {

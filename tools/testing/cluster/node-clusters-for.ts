@@ -13,6 +13,7 @@ import type { PacedFault } from '../../../scenarios/driven/paced-faults.ts';
 import type { DrivenScenario } from '../../../scenarios/driven/scenario.ts';
 import {
   clusterPlan,
+  generatedAllows,
   generatedClusters,
   generatedFaults,
   type ClusterOptions,
@@ -86,8 +87,9 @@ export function clustersFor<Lab extends keyof LabClusters>(
     generatedClusters.add(faults);
     // A drawn fault may name a client that the body never creates, even after it has been pasted.
     const isAllDrawn = !['faults', ...faultSettings].some((name) => name in given);
-    const allow = new Set([...(given.allow ?? []), 'idle-fault'] as const);
-    return { ...drawn, ...given, ...(isAllDrawn && { allow: [...allow] }), faults };
+    const allow = [...new Set([...(given.allow ?? []), 'idle-fault'] as const)];
+    generatedAllows.set(allow, given.allow ?? []);
+    return { ...drawn, ...given, ...(isAllDrawn && { allow }), faults };
   });
 }
 

@@ -17,7 +17,7 @@ import type { ShardKvCluster } from '../../../scenarios/lab5-shardkv/driven.ts';
 import { addDemands, demandsInTest } from '../run/node-demands.ts';
 import { rejectVacuous, reviewPass } from './node-cluster-pass.ts';
 import { ClusterBody, RETURNED_FALSE } from './node-cluster-body.ts';
-import { clusterPlan, type ClusterOptions } from './cluster-plan.ts';
+import { allowedInRun, clusterPlan, type ClusterOptions } from './cluster-plan.ts';
 import {
   announceFailure,
   ClusterFailed,
@@ -250,7 +250,7 @@ async function runBody<T>(
     ...(await codeOf(scenario, options)),
     call,
     repeat: options.repeat,
-    allow: options.allow,
+    allow: allowedInRun(options),
   };
   let body = undefined as ClusterBody<T> | undefined;
   let repetitions = 0;
