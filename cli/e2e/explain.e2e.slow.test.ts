@@ -67,7 +67,8 @@ test('run explains a shrunk run and saves its plan, unless --no-shrink is given'
   expect(out.match(/s\d restarted without.*/g)).toEqual([shrunk.reason]);
   expect(dataOf('shrunk.html').match(/(?<="digest":")\w+/g)).toEqual([shrunk.digest, digest]);
   expect(original.out).not.toContain('shrunk');
-  expect(existsSync(path.join(cwd, file))).toBe(false);
+  expect(existsSync(path.join(cwd, file))).toBe(true);
+  expect((await run('replay', { cwd })).err).not.toContain('shrunk');
   expect(shrunk).toMatchObject({ verdict: 'violation', event: Number(event) });
 });
 

@@ -3,7 +3,11 @@ import { existsSync, readlinkSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { UsageError } from '../../framework/common/usage-error.ts';
 import { quoted } from '../../framework/report/shell-word.ts';
-import { OUTPUT, SHRUNK } from '../../framework/report/store/node-output-folder.ts';
+import {
+  OUTPUT,
+  showedShrunkRun,
+  SHRUNK,
+} from '../../framework/report/store/node-output-folder.ts';
 
 const LATEST = `${OUTPUT}/latest`;
 const LATEST_SHRUNK = `${LATEST}/${SHRUNK}`;
@@ -20,7 +24,7 @@ export function namedOrLastRun(named: string | undefined): string {
       `no run is saved in ${LATEST}; name a scenario or a plan, or use "faultlab run" first`,
     );
   }
-  if (!existsSync(LATEST_SHRUNK)) return LATEST;
+  if (!showedShrunkRun(LATEST)) return LATEST;
   process.stderr.write('Using the shrunk run that the last report showed.\n');
   return LATEST_SHRUNK;
 }
@@ -28,8 +32,8 @@ export function namedOrLastRun(named: string | undefined): string {
 /** Prints a note if `run` is a saved run whose report has shown a shrunk version. */
 export function noteShrunkReport(run: string): void {
   const folder = basename(run) === 'plan.json' ? dirname(run) : run.replace(/[/\\]+$/, '');
+  if (!showedShrunkRun(folder)) return;
   const shrunk = `${folder}/${SHRUNK}`;
-  if (!existsSync(shrunk)) return;
   process.stderr.write(
     'Note: this is the original run. The report showed a shrunk run with other event numbers:\n' +
       `  npx faultlab replay ${quoted(shrunk)}\n`,

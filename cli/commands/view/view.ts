@@ -9,6 +9,7 @@ import {
   ownFolder,
   OUTPUT,
   runFolder,
+  showedShrunkRun,
   SHRUNK,
   UNSHRUNK,
 } from '../../../framework/report/store/node-output-folder.ts';
@@ -130,7 +131,7 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
       saved && one.result.digest === recorded?.digest
         ? { ...one, result: { ...one.result, repro: saved } }
         : one;
-    const shrunk = await other(SHRUNK);
+    const shrunk = showedShrunkRun(what) ? await other(SHRUNK) : undefined;
     const original = shrunk === undefined ? await other(UNSHRUNK) : withSaved(report);
     // Only the run on which the page opens is recorded, because the original may be much longer.
     const withSource = await withCode(runs, withSaved(shrunk ?? report), file, options);

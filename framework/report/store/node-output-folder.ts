@@ -37,6 +37,14 @@ const METRICS = 'metrics.json';
 /** The plan of the smaller run that a report has shown, in the folder of the original run. */
 export const SHRUNK = 'shrunk.json';
 
+/** Marks a folder whose shrunk plan is from an earlier report than the last one. */
+const ORIGINAL_SHOWN = '.original-shown';
+
+/** Returns true if the last report of the run in a folder has shown its shrunk plan. */
+export function showedShrunkRun(folder: string): boolean {
+  return existsSync(join(folder, SHRUNK)) && !existsSync(join(folder, ORIGINAL_SHOWN));
+}
+
 /** The plan from which `shrink` has made the run in a folder. */
 export const UNSHRUNK = 'original.json';
 
@@ -88,12 +96,22 @@ export function writeRun(
   root: string = OUTPUT,
   maxTraceMb: number = MAX_TRACE_MB,
 ): string | undefined {
+  const folder = freeFolder(ownFolder(target, report.plan), report.result);
+  return writeRunTo(folder, report, root, maxTraceMb);
+}
+
+function writeRunTo(
+  folder: string,
+  report: JobReport,
+  root: string,
+  maxTraceMb: number,
+): string | undefined {
   const { plan } = report;
   if (plan === undefined) return undefined;
-  const folder = freeFolder(ownFolder(target, plan), report.result);
   if (!fillRunFolder(folder, () => writeRunFiles(folder, located(plan), report, maxTraceMb), root))
     return undefined;
-  copyToSharedFolder(folder, ['result.json', 'plan.json', 'history.jsonl', TRACE, METRICS, SHRUNK]);
+  const files = ['result.json', 'plan.json', 'history.jsonl', TRACE, METRICS];
+  copyToSharedFolder(folder, [...files, SHRUNK, ORIGINAL_SHOWN]);
   pointTo(folder, root);
   return folder;
 }
@@ -103,10 +121,13 @@ export function writeDerivedRun(
   target: string,
   run: JobReport,
   reproOf: (file: string) => string,
+  root: string = OUTPUT,
 ): { readonly report: JobReport; readonly folder: string | undefined } {
-  const file = `${freeFolder(ownFolder(target, run.plan), run.result)}/plan.json`;
-  const report = { ...run, result: { ...run.result, repro: reproOf(file) } };
-  return { report, folder: writeRun(target, report) };
+  // The command identifies a hang, but depends on the folder, so the plan stands in for it.
+  const identified = { ...run.result, repro: planHash(run.plan ?? {}) };
+  const folder = freeFolder(ownFolder(target, run.plan), identified);
+  const report = { ...run, result: { ...run.result, repro: reproOf(`${folder}/plan.json`) } };
+  return { report, folder: writeRunTo(folder, report, root, MAX_TRACE_MB) };
 }
 
 /** Appends a hash of an experiment's settings and code to a run's folder, as in `1@5d41402a`. */
@@ -174,6 +195,10 @@ function writeRunFiles(folder: string, plan: Plan, report: JobReport, maxTraceMb
   };
   const writeResult = (traceOmitted?: string): void =>
     write('result.json', `${JSON.stringify({ ...stored, traceOmitted }, undefined, 2)}\n`);
+  // A failure is only ever replaced by itself, and an earlier report names its shrunk plan.
+  if (failureIn(folder) !== undefined && existsSync(join(folder, SHRUNK)))
+    write(ORIGINAL_SHOWN, '');
+  else for (const name of [SHRUNK, ORIGINAL_SHOWN]) removeStale(join(folder, name));
   writeResult();
   write('plan.json', planText(plan));
   const { scenario, seed } = plan;
@@ -187,7 +212,6 @@ function writeRunFiles(folder: string, plan: Plan, report: JobReport, maxTraceMb
     writeResult(note);
     process.stderr.write(`${note}\n`);
   }
-  removeStale(join(folder, SHRUNK));
   if (metrics === undefined) removeStale(join(folder, METRICS));
   else write(METRICS, `${JSON.stringify(metricsFile(metrics, result))}\n`);
 }
@@ -212,7 +236,11 @@ export function writeTrace(
  * @returns the file, or undefined if it could not be saved
  */
 export function writeShrunkPlan(folder: string, plan: Plan): string | undefined {
-  return writeOtherPlan(folder, SHRUNK, plan);
+  const file = writeOtherPlan(folder, SHRUNK, plan);
+  if (file === undefined) return undefined;
+  trySaving(folder, () => removeStale(join(folder, ORIGINAL_SHOWN)));
+  copyToSharedFolder(folder, [ORIGINAL_SHOWN]);
+  return file;
 }
 
 /** Saves the plan of the original run next to a shrunk one, so that its page can link to it. */

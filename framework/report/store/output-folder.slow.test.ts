@@ -19,7 +19,14 @@ import type { HistoryLine } from '../../definitions/define/history.ts';
 import type { Plan } from '../../definitions/define/plan.ts';
 import type { RunResult } from '../../definitions/judge/result.ts';
 import type { JobReport } from '../../harness/job/job.ts';
-import { prepareFolder, runFolder, writeRun } from './node-output-folder.ts';
+import {
+  prepareFolder,
+  runFolder,
+  showedShrunkRun,
+  writeDerivedRun,
+  writeRun,
+  writeShrunkPlan,
+} from './node-output-folder.ts';
 
 let root = '';
 beforeEach(() => (root = mkdtempSync(join(tmpdir(), 'faultlab-output-'))));
@@ -116,6 +123,36 @@ test('a saved failure stays, and the same run is saved only once', () => {
   expect(readFileSync(join(usual, 'result.json'), 'utf8')).toContain('"digest": "a"');
   rmSync(usual, { recursive: true });
   expect(save('violation', 'b')).toBe(other);
+});
+
+test('the command of a derived hang names its folder, also when it is saved again', () => {
+  const save = (profile: string): string | undefined => {
+    const result = { verdict: 'crash', expected: 'pass', digest: '', repro: '' } as RunResult;
+    const run = { ...report, plan: { ...plan, profile }, result };
+    const saved = writeDerivedRun(runFolder('a/b', '1', root), run, (file) => file, root);
+    expect(saved.report.result.repro).toBe(`${saved.folder}/plan.json`);
+    return saved.folder;
+  };
+  const [first, other, again] = ['lan', 'wan', 'wan'].map(save);
+
+  expect(other).not.toBe(first);
+  expect(again).toBe(other);
+});
+
+test('a failure that is saved again keeps its shrunk plan, which is no longer the shown one', () => {
+  const result = { verdict: 'violation', expected: 'pass', digest: 'a' } as RunResult;
+  const folder = runFolder('a/b', '1', root);
+  writeRun(folder, { ...report, result }, root);
+  writeShrunkPlan(folder, plan);
+  writeRun(folder, { ...report, result }, root);
+
+  expect(readdirSync(folder)).toContain('shrunk.json');
+  expect(showedShrunkRun(folder)).toBe(false);
+  writeShrunkPlan(folder, plan);
+  expect(showedShrunkRun(folder)).toBe(true);
+  rmSync(join(folder, 'result.json'));
+  writeRun(folder, report, root);
+  expect(readdirSync(folder)).not.toContain('shrunk.json');
 });
 
 test('a trace above the limit is left out with a note, and the rest of the run is saved', () => {
