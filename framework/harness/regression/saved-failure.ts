@@ -47,6 +47,8 @@ export function compareWithSaved(
   saved: ExpectedFailure,
   { verdict, signature, check = '', reason = '' }: FailureDetails,
 ): 'same failure' | 'same check' | 'different' {
+  if (saved.verdict === 'crash' && verdict === 'violation')
+    return isSavedAssertion(saved.signature, reason) ? 'same failure' : 'different';
   if (saved.verdict !== verdict) return 'different';
   // A file has the message if it was saved before the check reported a kind.
   const byMessage = signatureOf({ check, message: reason });
@@ -57,4 +59,10 @@ export function compareWithSaved(
     ([old, now]) => stored.includes(old) && reason.includes(now),
   );
   return isReworded ? 'same failure' : 'same check';
+}
+
+/** Returns true for the signature of a failed assertion, which was a crash up to 0.23.0. */
+function isSavedAssertion(stored: string, reason: string): boolean {
+  const message = `AssertionError: ${reason.replace(/^AssertionError: /, '')}`;
+  return stored === signatureOf({ check: 'uncaught error', message });
 }
