@@ -147,6 +147,20 @@ describe('the page', () => {
     }
   });
 
+  function pageWith(changed: Partial<typeof summary>): string {
+    const distributions = new Map([['crashes', new Distribution()]]);
+    const rest = { header, distributions, folders: new Map(), slowest: [] };
+    return sweepsPage([{ ...rest, summary: { ...summary, groups: [], ...changed } }]);
+  }
+
+  test('has no activity if no seed has run', () => {
+    expect(pageWith({ seeds: 0 })).not.toContain('Activity per seed');
+  });
+
+  test('lists the rules that a pass was allowed to break', () => {
+    expect(pageWith({ failures: 0, allowed: ['no-result'] })).toContain('allowed: no-result');
+  });
+
   test('escapes all text from a run, and loads no resources', () => {
     expect(page).not.toMatch(/<script|<\/pre><|<i>|<b>(?!crashes)/);
     expect(page).not.toMatch(/(src|href)="(?!#)/);

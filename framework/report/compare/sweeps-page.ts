@@ -9,7 +9,7 @@ import {
 import { otherTestsTexts } from '../text/other-tests.ts';
 import { failedShare } from '../text/sweep.ts';
 import { counted } from '../text/words.ts';
-import { seconds, shortMs, spelled, titleOf } from '../text/run.ts';
+import { passNotes, seconds, shortMs, spelled, titleOf } from '../text/run.ts';
 import { html, htmlDocument, type Markup } from '../page/document.ts';
 import { verdictMark } from '../page/verdict-mark.ts';
 import { histogram } from '../page/histogram.ts';
@@ -86,7 +86,7 @@ function overview(sweeps: readonly SweepOnPage[]): Markup {
 }
 
 function section(sweep: SweepOnPage, i: number): Markup {
-  const { header, summary, distributions, slowest } = sweep;
+  const { header, summary, slowest } = sweep;
   const options =
     header.options.length === 0 ? undefined : html` <code>${header.options.join(' ')}</code>`;
   return html`<section id="s${i}">
@@ -100,9 +100,7 @@ function section(sweep: SweepOnPage, i: number): Markup {
         <p>${measuredSweepText(summary.measured)}</p>`
     }
     ${sweepSurvivalTexts(summary).map((text) => html`<p>${text}</p>`)} ${probeTable(summary)}
-    <h3>Activity per seed</h3>
-    <div class="charts">${[...distributions].map(([name, seen]) => histogram(name, seen))}</div>
-    ${latencyTable(summary)} ${slowTable(slowest)}
+    ${activity(sweep)} ${latencyTable(summary)} ${slowTable(slowest)}
   </section> `;
 }
 
@@ -111,6 +109,7 @@ function remarks({ header, summary }: SweepOnPage): Markup[] {
   const notes = [
     ...(header.notes ?? []),
     ...sweepCaveats(summary),
+    ...(summary.failures === 0 ? passNotes(summary) : []),
     ...(idleFaults === undefined
       ? []
       : [`Faults that had no effect in any seed: ${idleFaults.join(', ')}.`]),
@@ -177,6 +176,12 @@ function probeTable({ probes, seeds }: SweepSummary): Markup | undefined {
         })}
       </table>
     </div>`;
+}
+
+function activity({ summary, distributions }: SweepOnPage): Markup | undefined {
+  if (summary.seeds === 0) return undefined;
+  return html`<h3>Activity per seed</h3>
+    <div class="charts">${[...distributions].map(([name, seen]) => histogram(name, seen))}</div>`;
 }
 
 function latencyTable({ latency }: SweepSummary): Markup | undefined {
