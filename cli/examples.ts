@@ -31,7 +31,7 @@ const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>>
     ['suite --lab 3C --impl my-raft.ts --count 20', 'test your Raft with 20 seeds per test'],
   ],
   replay: [
-    ['replay', 'print the trace of the last run'],
+    ['replay', 'print the failure or the trace of the last run'],
     ['replay --step', 'step forwards and backwards, and try other faults'],
     ['replay --debug', 'stop a debugger in your code, at the failure'],
     ['replay kv/chaos --seed 7 --why 120', 'show the events that caused event 120'],
