@@ -1,3 +1,24 @@
+// This file saves the histories of the 6.5840 tester, so that Faultlab can check them completely.
+//
+// Copy it into src/kvtest1 of the 2025 or 2026 edition. Then add this at the start of
+// checkPorcupine in porcupine.go:
+//
+//	if path := os.Getenv("HISTORY_FILE"); path != "" {
+//		if err := DumpHistory(path, opLog.Read()); err != nil {
+//			t.Fatal(err)
+//		}
+//	}
+//
+// These commands save the last history of a test, and check it. To check it by the tester's own,
+// more lenient rules, add --model versioned-kv-lab.
+//
+//	HISTORY_FILE=h.jsonl go test -run TestManyPartitionsOneClient4B
+//	npx faultlab check h.jsonl
+//
+// The tester does not record operations that never return, although they may have taken effect. If
+// the test killed a client during an operation, add that operation to the file yourself, without a
+// "return" field. Otherwise, a read of the value that this client wrote looks like a violation.
+
 package kvtest
 
 import (

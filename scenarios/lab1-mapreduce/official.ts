@@ -360,6 +360,8 @@ const tests: readonly OfficialTest[] = [
     test: 'TestCrashWorker',
     description: 'a third of all map and reduce calls crash the worker, and another third are slow',
     workers: [4, 3],
+    // Eleven crashes of one task use up this limit. Like the course's test of 2025, that edition
+    // therefore fails a correct solution in about one job in 1,000.
     limitMs: 120_000,
     start(t, abandon) {
       let exits = 0;

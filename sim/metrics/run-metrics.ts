@@ -33,6 +33,32 @@ export interface FaultTime {
  * Collects the metrics of a run. It receives the kernel's trace records and forwards them to the
  * real trace, if there is one. Other measurements arrive through {@link Meter}. Collecting metrics
  * never changes a run.
+ *
+ * It has these counters, each followed by the meaning of its `node` and its `type`:
+ * - `events` (node, kind): events that ran, by a kind such as `timer` or `message`. Those that
+ *   belong to no node, such as faults, are in entries without a `node`.
+ * - `sent`, `sent bytes` (sender, message type): calls, one-way messages and replies. A reply to
+ *   `Get` has the type `Get.reply`.
+ * - `received`, `received bytes` (receiver, message type): delivered messages, including each copy
+ *   of a duplicated message.
+ * - `lost` (sender, message type): messages that were lost in transit or arrived at a node that was
+ *   down. `missed` counts the same messages by their intended receiver.
+ * - `held`, `duplicated`, `corrupted` (sender, message type): messages that a fault has affected.
+ * - `late` (node, method): requests that arrived after the caller had given up.
+ * - `gave-up` (node, method): calls that failed or timed out.
+ * - `crash` (node): crashes.
+ * - `busy` (node, component): the time in µs for which `cpu` (all cores together), `disk`, `nic in`
+ *   or `nic out` was busy. It needs a hardware profile, which `--hardware` selects.
+ * - `servers` (node, component): the number of jobs that a component can process at once, such as
+ *   a CPU's cores. Divide `busy` by this number and the run's duration to get the utilization.
+ *
+ * It measures these durations:
+ * - `message` (receiver, message type): from sending a message to its arrival.
+ * - `rpc` (caller, method): from a call to its reply.
+ * - `fsync` (node): from the start of an fsync to its completion.
+ * - `wait` (node, component): the time that a job waited in the queue of a hardware component.
+ * - `operation` (client, operation): from the call of a client operation to its return.
+ *   `operation under faults` has only the operations that overlapped a fault.
  */
 export class RunMetrics implements TraceSink, Meter {
   readonly metrics: Metrics = new Metrics();

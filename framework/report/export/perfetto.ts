@@ -43,7 +43,8 @@ export interface RecordedRun {
 /**
  * Exports a run in the JSON trace event format of Perfetto (ui.perfetto.dev) and chrome://tracing.
  * Each node is a process whose events are slices. Messages are spans and arrows. Client operations,
- * faults and downtime are spans, and node state is shown as counters and instants.
+ * faults and downtime are spans, and node state is shown as counters and instants. The field
+ * `event` of a slice is the number that `replay --why` takes.
  */
 export function* perfettoJson(run: RecordedRun): Generator<string, undefined> {
   const { scenario, seed, digest } = run.result;
