@@ -1,6 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { RunResult } from '../../framework/definitions/judge/result.ts';
 import type { SweepHeader } from '../../framework/definitions/files/sweep-file.ts';
+import type { EndedSweep } from '../../framework/harness/sweep/summary.ts';
+import { summarise } from '../../framework/harness/sweep/tally.ts';
 import { defaultReporter } from './default.ts';
 import { ProgressLine } from '../terminal/progress.ts';
 
@@ -33,4 +35,33 @@ test("a log gets the command of a sweep's first failure while the sweep continue
   vi.advanceTimersByTime(5000);
 
   expect(logged).toHaveBeenCalledWith(`running: the sweep, after the failure of ${repro}\n`);
+});
+
+test('the report of a violation marks the inconclusive seeds of its check', async () => {
+  vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  const run = {
+    expected: 'pass',
+    check: 'mine',
+    reason: 'why',
+    digest: '',
+    activity: {},
+    probes: {},
+    latency: {},
+  };
+  const results = ['violation', 'unknown'].map(
+    (verdict, i) => ({ ...run, seed: `${i}`, verdict, signature: verdict }) as RunResult,
+  );
+  const summary = summarise('a', results, [], false);
+  const ended = { summary, folders: new Map() } as unknown as EndedSweep;
+  const [reporter, explain] = [defaultReporter(), vi.fn<() => Promise<void>>()];
+  reporter.onSweepEnd?.(
+    ended,
+    summary.groups.map(({ smallest }) => smallest),
+  );
+  await reporter.onExplain?.(ended, explain);
+
+  expect(explain).toHaveBeenCalledWith(expect.anything(), undefined, [
+    expect.stringContaining('1 of 2 seeds failed and 1 was inconclusive'),
+    'seed 1 (inconclusive): why',
+  ]);
 });

@@ -48,7 +48,7 @@ export function sweepsPage(all: readonly SweepOnPage[]): string {
   const scenarios = counted(sweeps.length, 'scenario');
   const title = `${spelled(verdict)}: ${counted(seeds, 'seed')} of ${scenarios}`;
   const failed = failedShare(sweeps.map(({ summary }) => summary));
-  const body = html`<h1>${verdictMark(verdict)} &middot; ${failed} failed</h1>
+  const body = html`<h1>${verdictMark(verdict)} &middot; ${failed}</h1>
     <p class="dim">Faultlab ${versions}. Times are virtual unless labelled "wall".</p>
     ${overview(sweeps)} ${sweeps.map((sweep, i) => section(sweep, i))}`;
   return htmlDocument(`Faultlab: ${title}`, html`${compared}${body}`);
