@@ -78,6 +78,17 @@ describe('a crash', () => {
     expect(await search(store({ autoFaults }), { runs: 1 })).toContain('the file is valid');
   });
 
+  test('is blamed on the disk only if it has found an unsynced write', async () => {
+    const noteOf = async (syncs: boolean): Promise<string | undefined> => {
+      const scenario = store({}, { syncs, valid: [] });
+      const plan = { ...(await planInTest(scenario, '1', {})), isDiskSearched: true };
+      return (await runInTest(scenario, plan, { repeat: false })).result.note;
+    };
+
+    expect(await noteOf(false)).toContain('{ unsynced: false }');
+    expect(await noteOf(true)).not.toContain('autoFaults');
+  });
+
   test('tears a write only if the search is asked to, also in generated plans', async () => {
     const wholeOrNone = { valid: [RECORD, ''] };
     // The scenario does not retry its calls.
