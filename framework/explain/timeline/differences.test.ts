@@ -47,3 +47,19 @@ test('an append after a snapshot only adds a line', () => {
     { path: [1], old: undefined, value: { term: 4 } },
   ]);
 });
+
+test('an element that only moves up is not reported as lost', () => {
+  expect(differences(['a', 'b', 'c'], ['c'], ['free'])).toEqual([
+    { path: ['free'], old: ['a', 'b'], value: undefined },
+  ]);
+  expect(differences(['a', 'b'], ['b', 'b'], [])).toEqual([{ path: [0], old: 'a', value: 'b' }]);
+});
+
+test('a list whose elements are overwritten is not reported as shorter', () => {
+  const [old, value] = [
+    ['up', 'up', 'down'],
+    ['down', 'down', 'down'],
+  ];
+
+  expect(differences(old, value, [])).toEqual([{ path: [], old, value }]);
+});

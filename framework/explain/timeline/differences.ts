@@ -60,12 +60,13 @@ function listDifferences(old: unknown[], value: unknown[], path: Difference['pat
   if (value.length <= TUPLE_MAX && value.length > 1 && value.every(Number.isFinite))
     if (old.length === 0 || old.length === value.length)
       return [{ path, old: old.length === 0 ? undefined : old, value }];
-  if (replaced.length <= (isPlain ? 1 : REPLACED_MAX)) return found;
-  // The elements have moved, so their positions say nothing.
-  const [before, after] = [new Set(old), new Set(value)];
-  const removed = old.filter((one) => !after.has(one));
-  const isSubset = isPlain && removed.length > 0 && value.every((one) => before.has(one));
-  return [isSubset ? { path, old: removed, value: undefined } : { path, old, value }];
+  if (replaced.length === 0) return found;
+  // If elements have moved, their positions say nothing.
+  const after = new Set(value);
+  const kept = old.filter((one) => after.has(one));
+  if (isPlain && isEqual(kept, value))
+    return [{ path, old: old.filter((one) => !after.has(one)), value: undefined }];
+  return replaced.length <= (isPlain ? 1 : REPLACED_MAX) ? found : [{ path, old, value }];
 }
 
 /** Returns true for an empty file, list or object. */
