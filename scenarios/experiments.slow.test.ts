@@ -122,7 +122,7 @@ test.for<[string, Options, string]>([
   ['shardkv', { join: ['g2@1s', 'g2@2s'] }, 'g2 has already joined'],
   ['shardkv', { leave: 'g1,g2,g3@1s' }, 'the last group cannot leave'],
   ['mapreduce', { rate: 5 }, 'has no clients with a rate'],
-  ['TestBasicAgree3B', { loss: 0.1 }, 'relies on its own faults and load'],
+  ['TestBasicAgree3B', { loss: 0.1 }, 'relies on its own faults and load (isScripted)'],
 ])('%s rejects %j', ([name, options, message]) => {
   expect(() => planOf(name, options)).toThrow(message);
 });

@@ -122,8 +122,8 @@ function rejectScripted(scenario: Scenario, experiment: Experiment): void {
   const other = timeMs === undefined ? (rate === undefined ? 'maxWait' : 'rate') : 'time';
   const setting = (faults[0] ?? changes?.[0])?.kind ?? other;
   throw new PlanError(
-    `${settingName(setting, prefix)}: ${scenario.name} relies on its own faults and load; ` +
-      'name a lab or a system instead, such as raft or paxos',
+    `${settingName(setting, prefix)}: ${scenario.name} relies on its own faults and load ` +
+      '(isScripted); name a lab or a system instead, such as raft or paxos',
   );
 }
 
