@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { TraceRecord } from '../../../sim/index.ts';
 import { isFact, type Fact, type Past } from './fact.ts';
 import { linesOf } from './lines.ts';
 import { selectRows } from './selection.ts';
@@ -19,6 +20,19 @@ test('a long run keeps the reply that was held longest, however many steps follo
     .map(({ event }) => event);
 
   expect(events.filter((event) => event < 90)).toEqual([50]);
+});
+
+test("a long run shows a crash together with what the node's disk has lost", () => {
+  const facts = Array.from({ length: 100 }, (_, event): Fact => ({
+    ...{ type: 'change', event, timeUs: event, nodes: ['s0'], text: () => '' },
+    ...(event === 20 && { type: 'fault', nodes: [], crashed: ['s0'] }),
+    ...(event === 21 && { timeUs: 20, record: { label: 'revert' } as TraceRecord }),
+  }));
+  const past = { subject: { nodes: [] }, overriddenEvents: new Set(), isStall: true };
+
+  const shown = selectRows(facts, past as unknown as Past, 40).filter(isFact);
+
+  expect(shown.map(({ event }) => event).filter((event) => event < 90)).toEqual([20, 21]);
 });
 
 test("an operation's requests fill the limit, and polling does not displace its other ones", () => {
