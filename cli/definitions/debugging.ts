@@ -11,7 +11,7 @@ import {
 import { RUN } from './shared.ts';
 import { OutputOption } from '../options/output-options.ts';
 
-const LAST_RUN = `${RUN} (default: the run that the last report showed)`;
+const LAST_RUN = `${RUN} (default: the last saved run, as its report showed it)`;
 
 const SEED = 'seed, if the run is given as a scenario (default: 1)';
 

@@ -1,4 +1,4 @@
-/** Finds the run that the last report has shown. */
+/** Finds the last saved run, in the form that its report has shown. */
 import { existsSync, readlinkSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { UsageError } from '../../framework/common/usage-error.ts';
@@ -13,8 +13,8 @@ const LATEST = `${OUTPUT}/latest`;
 const LATEST_SHRUNK = `${LATEST}/${SHRUNK}`;
 
 /**
- * Returns the run that a command names, or else that of the last report. Prints a note if that
- * is a shrunk run.
+ * Returns the run that a command names, or else the last saved one. Prints a note if its report
+ * has shown a shrunk run, which is then returned.
  * @throws UsageError if there is neither
  */
 export function namedOrLastRun(named: string | undefined): string {
@@ -25,7 +25,9 @@ export function namedOrLastRun(named: string | undefined): string {
     );
   }
   if (!showedShrunkRun(LATEST)) return LATEST;
-  process.stderr.write('Using the shrunk run that the last report showed.\n');
+  process.stderr.write(
+    `Using the shrunk run of the last saved failure: ${withoutLatest(LATEST_SHRUNK)}\n`,
+  );
   return LATEST_SHRUNK;
 }
 
