@@ -31,7 +31,7 @@ export interface SlowRun extends LastSeen {
 export const HEAP_LIMIT_MB = 4096;
 
 /** The default of {@link Limits.slowMs}. */
-const SLOW_MS = 5000;
+export const SLOW_MS = 5000;
 
 /** Minimum time between two memory measurements, in ms. Each one pauses the worker briefly. */
 const MEMORY_PAUSE_MS = 1000;

@@ -26,7 +26,7 @@ import type { TestCall } from '../test-runner/node-test-runner.ts';
 import { memoryUse, ThreadLimits, type MemoryUse } from './node-thread-limits.ts';
 
 /** The options that supervised work must pass to `runPlan`. */
-type Watched = Pick<RunOptions, 'host' | 'monitor' | 'judging' | 'attach'>;
+export type Watched = Pick<RunOptions, 'host' | 'monitor' | 'judging' | 'attach'>;
 
 /** The work that the watcher follows. */
 interface Supervised {

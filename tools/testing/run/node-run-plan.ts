@@ -18,6 +18,7 @@ import { assertionOf, comparisonText } from './node-assertion.ts';
 import { withinLimits } from '../code/node-hang.ts';
 import { bundlesOf, statefulLabsOf } from '../code/node-loader.ts';
 import { isAbandoned, runRepeatably } from './node-repeat.ts';
+import { reportingSlowRun } from './node-slow-run.ts';
 import { printNow, Stopped, type InCall } from '../test-runner/node-test-runner.ts';
 import { implementationOf, partsOf, type CodeUnderTest } from '../code/node-code-under-test.ts';
 
@@ -48,8 +49,9 @@ export async function runInTest(
     // An invariant cannot change a run, but may read variables that the test has changed since.
     const checked = isRepetition ? { ...scenario, labInvariants: [] } : scenario;
     const done = await withinLimits(
-      (watched) =>
-        runPlan(checked, isRepetition ? { ...plan, invariant: undefined } : plan, {
+      (supervised) => {
+        const watched = reportingSlowRun(supervised, plan);
+        return runPlan(checked, isRepetition ? { ...plan, invariant: undefined } : plan, {
           ...how,
           ...watched,
           attach(world) {
@@ -62,7 +64,8 @@ export async function runInTest(
           readInput,
           heapBytes: isObservable && trace === undefined ? () => collectedHeapBytes() : undefined,
           ...(!isRepetition && { trace, recordCalls }),
-        }),
+        });
+      },
       (finding) => abandonedRun(scenario, plan, { ...finding, stack: mapStack(finding.stack!) }),
       call,
     );
