@@ -25,8 +25,8 @@ const MAX_TITLE_ROWS = 30;
 /** An operation needs at least a name, two times, and a value or a client. */
 const MIN_COLUMNS = 4;
 
-/** The limit of named columns. Even a short row becomes an object with a field for each. */
-const MAX_COLUMNS = 1000;
+/** The most named cells that a row may leave out, because it still gets a field for each. */
+const MAX_OMITTED_CELLS = 1000;
 
 /**
  * Rewrites a table with one JSON object per row, on the line on which the row starts. Rows above
@@ -60,13 +60,15 @@ export function tableAsLines(content: string): string | undefined {
     line += ends.length;
     if (damage !== undefined && index === (damage.row ?? 0))
       throw new HistoryError(QUOTE_PROBLEMS[damage.code] ?? damage.message, place);
-    if (index === 0) assertColumns(header.filter(Boolean), place.line);
+    if (index === 0) assertDistinct(header.filter(Boolean), place.line);
     if (index === 0 || isBlank(row)) return ends;
     if (index === data.length - 1 && header.slice(row.length).some(Boolean))
       throw new HistoryError(
         'the last row lacks cells and a newline, so it may be truncated',
         place,
       );
+    if ((named.at(-MAX_OMITTED_CELLS - 1)?.[0] ?? -1) >= row.length)
+      throw new HistoryError(`the row lacks more than ${MAX_OMITTED_CELLS} of its cells`, place);
     const unnamed = row.findIndex((cell, column) => !header[column] && cell.trim() !== '');
     if (unnamed !== -1) {
       const problem = `column ${unnamed + 1} has the value ${shown(row[unnamed])} but no name`;
@@ -162,12 +164,9 @@ function firstRows(text: string, delimiter: string): { cells: string[]; line: nu
     });
 }
 
-function assertColumns(names: readonly string[], line: number): void {
-  if (names.length > MAX_COLUMNS) {
-    const problem = `the table has ${names.length} named columns, and the limit is ${MAX_COLUMNS}`;
-    throw new HistoryError(`${problem}. Remove those that the check does not need`, { line });
-  }
-  const twice = names.find((name, column) => names.indexOf(name) < column);
+function assertDistinct(names: readonly string[], line: number): void {
+  const seen = new Set<string>();
+  const twice = names.find((name) => seen.size === seen.add(name).size);
   if (twice !== undefined)
     throw new HistoryError(`two columns have the name ${shown(twice)}. Rename one`, { line });
 }

@@ -380,16 +380,16 @@ describe('a table', () => {
     expect(() => check(HEADER + '\n'.repeat(2_000_001))).toThrow('more than 2000000 lines');
   });
 
-  test('may have any number of unnamed columns, and a thousand named ones', () => {
+  test('may have any number of columns, of which a row may leave out a thousand', () => {
     const wide = (names: readonly string[]): string =>
       table('007').replace('\n', `,${names.join()}\n`);
     const numbered = (length: number): string[] => Array.from({ length }, (_, i) => `x${i}`);
 
     expect(check(wide(numbered(30_000).fill(''))).verdict).toBe('ok');
-    expect(check(wide(numbered(990))).verdict).toBe('ok');
-    expect(() => check(wide(numbered(30_000)))).toThrow(
-      /has 300\d\d named columns.* limit is 1000/,
-    );
+    expect(check(wide(numbered(1000))).verdict).toBe('ok');
+    expect(() => check(wide(numbered(1001)))).toThrow('the row lacks more than 1000 of its cells');
+    const full = wide(numbered(3000)).replaceAll(/^\d.*/gm, (row) => row + ',7'.repeat(3000));
+    expect(check(full).verdict).toBe('ok');
   });
 
   test('may have versions', () => {
