@@ -33,6 +33,9 @@ const READINGS_FD = 3;
 const TIMELINE_FAULT = /^ +[\d.]+ +\d+ [ *] fault /;
 const PROPERTY = { seed: 1, numRuns: 100 };
 
+/** A process without a report after this real time counts as one that has found nothing, in ms. */
+const LIMIT_MS = 300_000;
+
 /** Measures `sweep LAB --bail` on one core. Returns undefined if the sweep finds no failure. */
 export function measureSweep(
   build: string,
@@ -61,7 +64,10 @@ function measureChild(cwd: string, args: readonly string[]): FailureCost | undef
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
     maxBuffer: Infinity,
+    timeout: LIMIT_MS,
+    killSignal: 'SIGKILL',
   });
+  if ((child.error as NodeJS.ErrnoException | undefined)?.code === 'ETIMEDOUT') return undefined;
   const { status, stdout, stderr, output } = child;
   if (status === null || status > 2) throw new Error(`${args.join(' ')} broke off:\n${stderr}`);
   if (status !== 1) return undefined;
