@@ -52,6 +52,9 @@ test('an element that only moves up is not reported as lost', () => {
   expect(differences(['a', 'b', 'c'], ['c'], ['free'])).toEqual([
     { path: ['free'], old: ['a', 'b'], value: undefined },
   ]);
+  expect(differences(['a', 'a', 'b'], ['a', 'b'], [])).toEqual([
+    { path: [], old: ['a'], value: undefined },
+  ]);
   expect(differences(['a', 'b'], ['b', 'b'], [])).toEqual([{ path: [0], old: 'a', value: 'b' }]);
 });
 

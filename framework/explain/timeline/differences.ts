@@ -62,11 +62,20 @@ function listDifferences(old: unknown[], value: unknown[], path: Difference['pat
       return [{ path, old: old.length === 0 ? undefined : old, value }];
   if (replaced.length === 0) return found;
   // If elements have moved, their positions say nothing.
-  const after = new Set(value);
-  const kept = old.filter((one) => after.has(one));
-  if (isPlain && isEqual(kept, value))
-    return [{ path, old: old.filter((one) => !after.has(one)), value: undefined }];
+  const removed = isPlain ? removedFrom(old, value) : undefined;
+  if (removed !== undefined) return [{ path, old: removed, value: undefined }];
   return replaced.length <= (isPlain ? 1 : REPLACED_MAX) ? found : [{ path, old, value }];
+}
+
+/** Returns the elements whose removal turns one list into another. Undefined if there are none. */
+function removedFrom(old: unknown[], value: unknown[]): unknown[] | undefined {
+  const removed = [];
+  let kept = 0;
+  for (const one of old) {
+    if (kept < value.length && isEqual(one, value[kept])) kept++;
+    else removed.push(one);
+  }
+  return kept === value.length ? removed : undefined;
 }
 
 /** Returns true for an empty file, list or object. */
