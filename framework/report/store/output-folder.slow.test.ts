@@ -139,7 +139,7 @@ test('the command of a derived hang names its folder, also when it is saved agai
   expect(again).toBe(other);
 });
 
-test('a failure that is saved again keeps its shrunk plan, which is no longer the shown one', () => {
+test('a failure that is saved again keeps its shrunk plan, but no longer shows it', () => {
   const result = { verdict: 'violation', expected: 'pass', digest: 'a' } as RunResult;
   const folder = runFolder('a/b', '1', root);
   writeRun(folder, { ...report, result }, root);

@@ -140,7 +140,7 @@ export const generatedFaults: WeakSet<PacedFault> = new WeakSet();
 /** The lists of faults in the options of `clustersFor`, which identify even a copy of those. */
 export const generatedClusters: WeakSet<object> = new WeakSet();
 
-/** Maps each `allow` that `clustersFor` has generated to the rules in it that the user has given. */
+/** Maps each `allow` that `clustersFor` has generated to the rules in it that the user gave. */
 export const generatedAllows: WeakMap<object, NonNullable<ClusterOptions['allow']>> = new WeakMap();
 
 /** Returns the rules that the user has allowed, without the one that `clustersFor` adds. */
